@@ -11,7 +11,7 @@
 namespace fencepost::client {
 
 struct Address {
-  std::string host;
+  [[no_unique_address]] std::string host;
   int port = 0;
   auto operator<=>(const Address&) const = default;
 };

@@ -17,9 +17,10 @@
 namespace fencepost::client {
 
 struct ConnectionOptions {
-  std::string client_id = "fencepost";
+  [[no_unique_address]] std::string client_id = "fencepost";
   Duration request_timeout = std::chrono::seconds(30);
-  std::optional<SaslOptions> sasl = std::nullopt;  // nothing: the broker asks for no user
+  [[no_unique_address]] std::optional<SaslOptions> sasl =
+      std::nullopt;  // nothing: the broker asks for no user
 };
 
 // What a caller may ask of one call.

@@ -40,8 +40,8 @@ struct GroupMemberOptions {
 // What a call uses instead of what the member remembers.
 struct MemberOverrides {
   std::optional<std::int32_t> generation = std::nullopt;
-  std::optional<std::string> member_id = std::nullopt;
-  std::optional<std::optional<std::string>> group_instance_id = std::nullopt;
+  [[no_unique_address]] std::optional<std::string> member_id = std::nullopt;
+  [[no_unique_address]] std::optional<std::optional<std::string>> group_instance_id = std::nullopt;
   CallOptions call = {};
 };
 

@@ -14,7 +14,7 @@ namespace fencepost::client {
 
 struct HangingScope {
   std::optional<std::int32_t> broker_id = std::nullopt;  // only partitions led by that broker
-  std::optional<std::string> topic = std::nullopt;
+  [[no_unique_address]] std::optional<std::string> topic = std::nullopt;
   std::optional<std::int32_t> partition = std::nullopt;  // of that topic
   // Younger transactions may be about to be decided: nothing is said of them. Counted from the
   // transaction's newest record, into the future too. At least the cluster's

@@ -29,7 +29,7 @@ struct RetryPolicy {
   // batch with its sequence, an EndTxn with its epoch.
   bool repeat_unknown_outcome = false;
   // Asked after each attempt; true makes its answer the last one.
-  std::function<bool()> should_stop = {};
+  [[no_unique_address]] std::function<bool()> should_stop = {};
 };
 
 // The state of one run with retries: a plain value, so that the decisions can be tested without a

@@ -13,10 +13,10 @@ namespace fencepost::client {
 class Connection;
 
 struct SaslOptions {
-  std::string mechanism = "PLAIN";  // or SCRAM-SHA-256, SCRAM-SHA-512
-  std::string username;
-  std::string password;
-  std::string nonce = {};  // empty: random
+  [[no_unique_address]] std::string mechanism = "PLAIN";  // or SCRAM-SHA-256, SCRAM-SHA-512
+  [[no_unique_address]] std::string username;
+  [[no_unique_address]] std::string password;
+  [[no_unique_address]] std::string nonce = {};  // empty: random
 };
 
 // One exchange, without I/O: tokens go out, challenges come in.

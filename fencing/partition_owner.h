@@ -14,16 +14,17 @@
 namespace fencepost::fencing {
 
 struct PartitionOwnerOptions {
-  std::string group_id;
-  TopicPartition input;
-  TopicPartition snapshots;  // of a topic with cleanup.policy=compact
+  [[no_unique_address]] std::string group_id;
+  [[no_unique_address]] TopicPartition input;
+  [[no_unique_address]] TopicPartition snapshots;  // of a topic with cleanup.policy=compact
   // The transactional.id is "PREFIX-TOPIC-PARTITION" of the snapshots, for every owner the same:
   // that is what makes a takeover end what the last owner left open.
-  std::string transactional_id_prefix = "fencepost";
+  [[no_unique_address]] std::string transactional_id_prefix = "fencepost";
   Duration transaction_timeout = std::chrono::minutes(1);
   std::size_t cap = 256;
   Duration commit_interval = std::chrono::seconds(5);
-  RecoveryOptions recovery = {};  // its should_stop and on_warning are of the whole takeover
+  // Its should_stop and on_warning are of the whole takeover.
+  [[no_unique_address]] RecoveryOptions recovery = {};
   client::PipelineOptions pipeline = {};
 };
 

@@ -36,11 +36,11 @@ struct RecoveryOptions {
   // One sentence each, once. When the log does not begin at offset 0: something else than
   // compaction has deleted records. When the target is above the last stable offset: a transaction
   // was open when the recovery began, and it has to wait for its end.
-  std::function<void(const std::string&)> on_warning = {};
+  [[no_unique_address]] std::function<void(const std::string&)> on_warning = {};
   // Asked between requests; true ends the recovery with error `closed`, or the last failure's.
-  std::function<bool()> should_stop = {};
+  [[no_unique_address]] std::function<bool()> should_stop = {};
   // At the start and after each advance.
-  std::function<void(const RecoveryProgress&)> on_progress = {};
+  [[no_unique_address]] std::function<void(const RecoveryProgress&)> on_progress = {};
 };
 
 struct Recovery {

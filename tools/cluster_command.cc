@@ -141,6 +141,7 @@ int report_error(const std::string& command, const Error& error) {
     case ErrorKind::refused:
     case ErrorKind::untrusted:
     case ErrorKind::io:
+    case ErrorKind::truncated:
       return exit_not_held;
     case ErrorKind::cannot_connect:
     case ErrorKind::unknown_outcome:

@@ -24,6 +24,7 @@ bool is_retriable(const Error& error) {
     case ErrorKind::refused:
     case ErrorKind::untrusted:
     case ErrorKind::io:
+    case ErrorKind::truncated:
       return false;
   }
   return false;

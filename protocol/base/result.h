@@ -24,6 +24,7 @@ enum class ErrorKind {
   refused,              // the cluster says no until somebody changes an ACL, a topic or a setting
   untrusted,            // one side does not take the other's certificate
   io,                   // a file could not be read or written
+  truncated,            // the log lost records that were already read or acknowledged
 };
 
 // What went wrong and where.

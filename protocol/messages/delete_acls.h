@@ -47,7 +47,7 @@ struct DeleteAclsRequest {
     }
   };
 
-  std::vector<DeleteAclsFilter> filters;
+  [[no_unique_address]] std::vector<DeleteAclsFilter> filters;
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DeleteAclsRequest&) const = default;

@@ -20,7 +20,7 @@ struct DeleteGroupsRequest {
                                     since(2)};
   using Response = DeleteGroupsResponse;
 
-  std::vector<std::string> groups_names;
+  [[no_unique_address]] std::vector<std::string> groups_names;
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DeleteGroupsRequest&) const = default;

@@ -54,7 +54,7 @@ struct DeleteRecordsRequest {
     }
   };
 
-  std::vector<DeleteRecordsTopic> topics;
+  [[no_unique_address]] std::vector<DeleteRecordsTopic> topics;
   std::int32_t timeout_ms = 0;
   UnknownTaggedFields unknown_tagged_fields;
 

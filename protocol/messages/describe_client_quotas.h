@@ -40,7 +40,7 @@ struct DescribeClientQuotasRequest {
     }
   };
 
-  std::vector<ComponentData> components;
+  [[no_unique_address]] std::vector<ComponentData> components;
   bool strict = false;
   UnknownTaggedFields unknown_tagged_fields;
 

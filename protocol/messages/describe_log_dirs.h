@@ -38,7 +38,8 @@ struct DescribeLogDirsRequest {
     }
   };
 
-  std::optional<std::vector<DescribableLogDirTopic>> topics = std::vector<DescribableLogDirTopic>{};
+  [[no_unique_address]] std::optional<std::vector<DescribableLogDirTopic>> topics =
+      std::vector<DescribableLogDirTopic>{};
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeLogDirsRequest&) const = default;

@@ -59,7 +59,7 @@ struct IncrementalAlterConfigsRequest {
     }
   };
 
-  std::vector<AlterConfigsResource> resources;
+  [[no_unique_address]] std::vector<AlterConfigsResource> resources;
   bool validate_only = false;
   UnknownTaggedFields unknown_tagged_fields;
 

@@ -38,7 +38,7 @@ struct ListPartitionReassignmentsRequest {
   };
 
   std::int32_t timeout_ms = 60000;
-  std::optional<std::vector<ListPartitionReassignmentsTopics>> topics;
+  [[no_unique_address]] std::optional<std::vector<ListPartitionReassignmentsTopics>> topics;
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ListPartitionReassignmentsRequest&) const = default;

@@ -39,7 +39,8 @@ struct MetadataRequest {
     }
   };
 
-  std::optional<std::vector<MetadataRequestTopic>> topics = std::vector<MetadataRequestTopic>{};
+  [[no_unique_address]] std::optional<std::vector<MetadataRequestTopic>> topics =
+      std::vector<MetadataRequestTopic>{};
   bool allow_auto_topic_creation = true;
   bool include_cluster_authorized_operations = false;
   bool include_topic_authorized_operations = false;

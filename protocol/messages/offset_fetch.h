@@ -80,10 +80,10 @@ struct OffsetFetchRequest {
     }
   };
 
-  std::string group_id;
-  std::optional<std::vector<OffsetFetchRequestTopic>> topics =
+  [[no_unique_address]] std::string group_id;
+  [[no_unique_address]] std::optional<std::vector<OffsetFetchRequestTopic>> topics =
       std::vector<OffsetFetchRequestTopic>{};
-  std::vector<OffsetFetchRequestGroup> groups;
+  [[no_unique_address]] std::vector<OffsetFetchRequestGroup> groups;
   bool require_stable = false;
   UnknownTaggedFields unknown_tagged_fields;
 

@@ -19,7 +19,7 @@ struct SaslAuthenticateRequest {
                                     between(0, 2), since(2)};
   using Response = SaslAuthenticateResponse;
 
-  SharedBytes auth_bytes;
+  [[no_unique_address]] SharedBytes auth_bytes;
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const SaslAuthenticateRequest&) const = default;

@@ -18,7 +18,7 @@ struct SaslHandshakeRequest {
                                     no_versions};
   using Response = SaslHandshakeResponse;
 
-  std::string mechanism;
+  [[no_unique_address]] std::string mechanism;
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const SaslHandshakeRequest&) const = default;

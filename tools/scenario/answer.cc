@@ -28,6 +28,8 @@ std::string outcome_of(ErrorKind kind) {
       return "REFUSED";
     case ErrorKind::io:
       return "IO_ERROR";
+    case ErrorKind::truncated:
+      return "TRUNCATED";
   }
   return {};
 }
