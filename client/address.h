@@ -21,5 +21,9 @@ std::string to_string(const Address& address);
 // Of several, with commas between them, and blanks around these or not. Error invalid_argument
 // names the part that is wrong.
 Result<std::vector<Address>> parse_addresses(std::string_view text);
+// Parses bootstrap.servers in the forms that Java's client or librdkafka accepts. A listener name
+// ("PLAINTEXT://") is ignored, the host defaults to localhost and the port to 9092, and commas or
+// blanks separate the entries. Error invalid_argument for a wrong entry or an empty list.
+Result<std::vector<Address>> parse_bootstrap_servers(std::string_view text);
 
 }  // namespace fencepost::client

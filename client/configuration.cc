@@ -211,7 +211,7 @@ Result<void> Configuration::set(std::string_view name, std::string_view value) {
     return invalid_argument(std::string(name) + " has to be " + *wanted + ", not '" +
                             std::string(value) + "'");
   if (key->kind == Kind::addresses) {
-    Result<std::vector<Address>> addresses = parse_addresses(value);
+    Result<std::vector<Address>> addresses = parse_bootstrap_servers(value);
     if (!addresses) return addresses.error();
     bootstrap_ = std::move(*addresses);
   }

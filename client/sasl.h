@@ -1,6 +1,8 @@
-// The client's side of SASL: PLAIN and SCRAM, as requests on a connection that has just been made.
+// The client's side of SASL: PLAIN, SCRAM and OAUTHBEARER, as requests on a new connection.
 #pragma once
 
+#include <map>
+#include <memory>
 #include <optional>
 #include <string>
 
@@ -11,12 +13,18 @@
 namespace fencepost::client {
 
 class Connection;
+class TokenSource;
 
 struct SaslOptions {
-  [[no_unique_address]] std::string mechanism = "PLAIN";  // or SCRAM-SHA-256, SCRAM-SHA-512
+  [[no_unique_address]] std::string mechanism = "PLAIN";  // or SCRAM-SHA-256, -512, OAUTHBEARER
   [[no_unique_address]] std::string username;
   [[no_unique_address]] std::string password;
   [[no_unique_address]] std::string nonce = {};  // empty: random
+  // The OAUTHBEARER token. If there is a source, each new connection takes its token from there.
+  [[no_unique_address]] std::string token = {};
+  [[no_unique_address]] std::shared_ptr<TokenSource> token_source = {};
+  // SASL extensions of OAUTHBEARER (KIP-342) and SCRAM (tokenauth=true for a delegation token).
+  [[no_unique_address]] std::map<std::string, std::string> extensions = {};
 };
 
 // One exchange, without I/O: tokens go out, challenges come in.

@@ -5,6 +5,7 @@
 #include <csignal>
 #include <cstdio>
 
+#include "protocol/base/text.h"
 #include "tools/complain.h"
 #include "tools/exit_code.h"
 #include "tools/scenario/values.h"
@@ -12,7 +13,8 @@
 namespace fencepost::tools {
 
 void ClusterOptions::add_to(CLI::App& app) {
-  app.add_option("--bootstrap", bootstrap, "The cluster, HOST:PORT[,HOST:PORT]")->required();
+  app.add_option("--bootstrap,--bootstrap-server", bootstrap,
+                 "The cluster, HOST:PORT[,HOST:PORT] (default: bootstrap.servers of the settings)");
   app.add_option("--timeout", timeout, "How long one request may take, as 500ms, 30s, 2m");
   app.add_option("--command-config", property_file, "Property file of a client, by Kafka's names");
   app.add_option("-X", settings, "Client setting, as security.protocol=SSL")
@@ -37,15 +39,22 @@ Result<client::Configuration> configuration_of(const ClusterOptions& options) {
   return configuration;
 }
 
+Result<std::vector<client::Address>> bootstrap_of(const ClusterOptions& options,
+                                                  const client::Configuration& configuration) {
+  if (!options.bootstrap.empty()) return client::parse_bootstrap_servers(options.bootstrap);
+  if (!configuration.bootstrap().empty()) return configuration.bootstrap();
+  return invalid_argument("--bootstrap is required, or bootstrap.servers in --command-config");
+}
+
 }  // namespace
 
-Result<std::unique_ptr<ClusterCommand>> ClusterCommand::make(const ClusterOptions& options) {
-  Result<std::vector<client::Address>> addresses = client::parse_addresses(options.bootstrap);
-  if (!addresses) return addresses.error();
+Result<ClusterAccess> cluster_access(const ClusterOptions& options) {
   Result<client::Configuration> configuration = configuration_of(options);
   if (!configuration) return configuration.error();
+  Result<std::vector<client::Address>> addresses = bootstrap_of(options, *configuration);
+  if (!addresses) return wrong_input(addresses.error());
   Result<client::ConnectionOptions> connection = configuration->connection();
-  if (!connection) return connection.error();
+  if (!connection) return wrong_input(connection.error());
   Result<std::optional<client::TlsOptions>> tls = configuration->tls();
   if (!tls) return wrong_input(tls.error());
   if (!options.timeout.empty()) {
@@ -54,36 +63,48 @@ Result<std::unique_ptr<ClusterCommand>> ClusterCommand::make(const ClusterOption
     if (*timeout == Duration()) return invalid_argument("--timeout has to be longer than 0s");
     connection->request_timeout = *timeout;
   }
-  std::unique_ptr<ClusterCommand> command(new ClusterCommand);
-  client::ClusterClientOptions client_options;
-  client_options.connection = std::move(*connection);
-  command->transport_ = std::make_unique<client::TcpTransport>(std::move(*tls));
-  command->transport_->limit_patience(client_options.connection.request_timeout);
-  command->bare_transport_.limit_patience(client_options.connection.request_timeout);
+  ClusterAccess access;
+  access.transport = client::TcpTransport(std::move(*tls));
+  access.transport.limit_patience(connection->request_timeout);
+  access.bare_transport.limit_patience(connection->request_timeout);
   if (!options.proxy.empty()) {
     Result<std::vector<client::Address>> proxy = client::parse_addresses(options.proxy);
     if (!proxy) return invalid_argument("--proxy: " + proxy.error().text);
-    command->transport_->use_proxy(proxy->front());
-    command->bare_transport_.use_proxy(proxy->front());
+    access.transport.use_proxy(proxy->front());
+    access.bare_transport.use_proxy(proxy->front());
   }
-  command->configuration_ = std::move(*configuration);
-  command->bootstrap_ = std::move(*addresses);
-  command->cluster_ = std::make_unique<client::ClusterClient>(*command->transport_, command->clock_,
-                                                              command->bootstrap_, client_options);
+  std::vector<std::string> names;
+  for (const client::Address& address : *addresses) names.push_back(to_string(address));
+  access.bootstrap_text = join(names, ",");
+  access.bootstrap = std::move(*addresses);
+  access.configuration = std::move(*configuration);
+  access.connection = std::move(*connection);
+  return access;
+}
+
+Result<std::unique_ptr<ClusterCommand>> ClusterCommand::make(const ClusterOptions& options) {
+  Result<ClusterAccess> access = cluster_access(options);
+  if (!access) return access.error();
+  std::unique_ptr<ClusterCommand> command(new ClusterCommand);
+  command->access_ = std::move(*access);
+  client::ClusterClientOptions client_options;
+  client_options.connection = command->access_.connection;
+  command->cluster_ = std::make_unique<client::ClusterClient>(
+      command->access_.transport, command->clock_, command->access_.bootstrap, client_options);
   command->listen_for_signals();
   return command;
 }
 
 std::unique_ptr<client::ClusterClient> ClusterCommand::make_client() {
-  return std::make_unique<client::ClusterClient>(*transport_, clock_, bootstrap_,
+  return std::make_unique<client::ClusterClient>(access_.transport, clock_, access_.bootstrap,
                                                  cluster_->options());
 }
 
 client::Task<bool> ClusterCommand::is_anyone_listening() {
-  for (const client::Address& address : bootstrap_) {
+  for (const client::Address& address : access_.bootstrap) {
     std::string host = address.host;
     Result<std::unique_ptr<client::Channel>> channel =
-        co_await bare_transport_.connect(std::move(host), address.port);
+        co_await access_.bare_transport.connect(std::move(host), address.port);
     if (channel.ok()) co_return true;
   }
   co_return false;

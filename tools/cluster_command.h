@@ -21,15 +21,28 @@
 namespace fencepost::tools {
 
 struct ClusterOptions {
-  std::string bootstrap;
-  std::string timeout;  // of one request; empty: request.timeout.ms, 30 s unless it is set
+  std::string bootstrap;  // empty: bootstrap.servers of the settings
+  std::string timeout;    // of one request; empty: request.timeout.ms, 30 s unless it is set
   std::string property_file;
   std::vector<std::string> settings;  // key=value; they win over the file
   std::string proxy;                  // HOST:PORT of a SOCKS5 proxy; empty: none
 
-  // Adds --bootstrap, --timeout, --command-config, -X and --proxy to a subcommand.
+  // Adds --bootstrap[-server], --timeout, --command-config, -X and --proxy to a subcommand.
   void add_to(CLI::App& app);
 };
+
+// How to reach a cluster, with the property file, certificates and options read and checked.
+struct ClusterAccess {
+  client::Configuration configuration;
+  std::vector<client::Address> bootstrap;
+  std::string bootstrap_text;  // HOST:PORT[,HOST:PORT]
+  client::ConnectionOptions connection;
+  client::TcpTransport transport;
+  client::TcpTransport bare_transport;  // without TLS
+};
+
+// Error invalid_argument names the option, key or file that is wrong.
+Result<ClusterAccess> cluster_access(const ClusterOptions& options);
 
 // One client of one cluster for the time of a command.
 class ClusterCommand {
@@ -39,6 +52,7 @@ class ClusterCommand {
 
   client::ClusterClient& cluster() { return *cluster_; }
   client::SystemClock& clock() { return clock_; }
+  const ClusterAccess& access() const { return access_; }
 
   // Runs the coroutine until it ends, or SIGINT or SIGTERM does: nothing then.
   template <class T>
@@ -72,7 +86,7 @@ class ClusterCommand {
   asio::io_context& io() { return io_; }
   // By -X and --command-config. Error invalid_argument when they do not fit each other.
   Result<client::TransactionalProducerOptions> producer_options() const {
-    return configuration_.producer();
+    return access_.configuration.producer();
   }
 
   // Lets the time pass. False when SIGINT or SIGTERM came meanwhile.
@@ -98,10 +112,7 @@ class ClusterCommand {
 
   asio::io_context io_{1};
   client::SystemClock clock_;
-  client::Configuration configuration_;
-  std::vector<client::Address> bootstrap_;
-  std::unique_ptr<client::TcpTransport> transport_;
-  client::TcpTransport bare_transport_;  // without TLS
+  ClusterAccess access_;
   std::unique_ptr<client::ClusterClient> cluster_;
   bool is_interrupted_ = false;
   std::shared_ptr<void> signals_;

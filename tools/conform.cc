@@ -87,7 +87,7 @@ Result<std::unique_ptr<Sides>> make_sides(const ConformOptions& options) {
   if (!one) return one.error();
   sides->one_side = std::move(*one);
   if (Result<void> known = get_to_know(*sides->one_side, sides->one); !known) return known.error();
-  sides->names.one = options.cluster.bootstrap;
+  sides->names.one = sides->one_command->access().bootstrap_text;
   sides->names.as_version = conform::most_similar_era(sides->one.known.offer).name;
   if (options.against.empty()) {
     if (Result<void> made = make_opponent(options, *sides); !made) return made.error();

@@ -21,6 +21,15 @@ struct ContextSettings {
   std::string key_password;
   std::string authorities;  // who vouches for the other side; empty: a client asks the system's
   ClientAuth client_auth = ClientAuth::none;  // of a server
+  std::string revocation_lists =
+      {};  // if set, the peer's certificate is checked against these CRLs
+  // Lists separated by ':' or ','; empty: OpenSSL's defaults.
+  std::string cipher_suites = {};  // IANA names or an OpenSSL cipher string
+  std::string curves = {};
+  std::string signature_algorithms = {};
+  bool allows_tls_1_2 = true;
+  bool allows_tls_1_3 = true;
+  bool verifies_server = true;  // false: a client accepts any certificate
 };
 
 // What all connections of one side share.

@@ -145,7 +145,7 @@ TEST_CASE("A mistake names the nearest known setting, or what would be right", "
   CHECK(problem("sasl.mechanism=GSSAPI").find("SCRAM-SHA-512") != std::string::npos);
   CHECK(problem("ssl.truststore.type=JKS").find("PEM") != std::string::npos);
   CHECK(problem("request.timeout.ms=0").find("positive") != std::string::npos);
-  CHECK(problem("bootstrap.servers=nowhere").find("HOST:PORT") != std::string::npos);
+  CHECK(problem("bootstrap.servers=a:port").find("HOST:PORT") != std::string::npos);
   CHECK(problem("nothing").find("name=value") != std::string::npos);
 }
 
@@ -218,4 +218,11 @@ TEST_CASE("A producer is configured by Kafka's names", "[client]") {
         "compression.type has to be none, gzip, snappy, lz4 or zstd, not 'brotli'");
   REQUIRE(configuration.set("batch.size=6000").ok());
   CHECK(configuration.producer().error().text == "batch.size is above buffer.memory");
+}
+
+TEST_CASE("Bootstrap servers are read in the forms of Java's client and librdkafka", "[client]") {
+  CHECK(parse_bootstrap_servers("SASL_SSL://a:1, :2 PLAINTEXT://b,[::1],").value() ==
+        std::vector<Address>{{"a", 1}, {"localhost", 2}, {"b", 9092}, {"::1", 9092}});
+  for (const char* wrong : {"", ",", "9092", "a:", "a:0", "SSL://", "${env:BROKERS}", "\"a\""})
+    CHECK_FALSE(parse_bootstrap_servers(wrong).ok());
 }
