@@ -1,6 +1,8 @@
 """Brokers to measure: `fencepost serve`, a real Kafka 4.4.0 node and kfake, each in a process of its
 own on a free port."""
+import atexit
 import os
+import signal
 import socket
 import subprocess
 import sys
@@ -38,6 +40,10 @@ class Broker:
         self.address = f"127.0.0.1:{port}"
         self.process = subprocess.Popen(command, stdout=subprocess.DEVNULL,
                                         stderr=subprocess.DEVNULL)
+        # Stop the server however the benchmark ends. Python skips atexit on an unhandled signal.
+        atexit.register(self.kill)
+        for number in (signal.SIGTERM, signal.SIGHUP):
+            signal.signal(number, lambda received, _: sys.exit(128 + received))
         while not self.answers(port):
             if self.process.poll() is not None:
                 raise RuntimeError(f"{command[0]} ended with {self.process.returncode}")
@@ -60,6 +66,10 @@ class Broker:
 
     def resident_mib(self):
         return resident_kib(self.process.pid) / 1024
+
+    def kill(self):
+        self.process.kill()
+        self.process.wait()
 
     def end(self):
         self.process.terminate()
