@@ -5,7 +5,7 @@ step and what to check, the exit code 3 (cluster) or 1 (answer), and never later
 usage: refusals.py FENCEPOST [ADMIN USERS]
 With two addresses of a real cluster only what a cluster refuses is checked, there: ADMIN is a
 listener whose clients may do everything, USERS one of SASL_PLAINTEXT with SCRAM-SHA-256, on a
-cluster with an authorizer and connections.max.reauth.ms=10000 (.ci/refusals starts one).
+cluster with an authorizer and connections.max.reauth.ms=10000 (tests/long/refusals starts one).
 """
 import atexit
 import concurrent.futures

@@ -1,0 +1,59 @@
+# shellcheck shell=bash
+# Sourced by the tests in tests/long, whose first argument is the path of fencepost. Sets $fencepost
+# and $work (a temporary folder), changes to the repository root, and stops all servers on exit.
+
+if [ ! -f "${1:-}" ] || [ ! -x "$1" ]; then
+  sed -n 's/^# usage: /usage: /p' "$0" >&2
+  exit 2
+fi
+fencepost=$(realpath "$1")
+cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 2
+work=$(mktemp -d)
+servers=()
+trap 'stop_servers; rm -rf "$work"' EXIT
+
+# Their data is thrown away, so there is no reason to wait for a clean shutdown.
+stop_servers() {
+  [ ${#servers[@]} -gt 0 ] || return 0
+  { kill -KILL "${servers[@]}" || true; wait "${servers[@]}" || true; } 2> /dev/null
+  servers=()
+}
+
+# require PROGRAM...: skips the test if one is missing.
+require() {
+  local program
+  for program; do
+    command -v "$program" > /dev/null || { echo "skipped: $program is not installed"; exit 77; }
+  done
+}
+
+is_listening() { (: > "/dev/tcp/127.0.0.1/$1") 2> /dev/null; }
+
+# start_server PORT COMMAND...: returns when the server responds to requests.
+start_server() {
+  local port=$1 deadline=$((SECONDS + 180))
+  if is_listening "$port"; then
+    echo "port $port is in use; set PORT to choose another" >&2
+    exit 1
+  fi
+  "${@:2}" &
+  servers+=($!)
+  until is_listening "$port" && "$fencepost" txn list --bootstrap "127.0.0.1:$port" &> /dev/null; do
+    if ! kill -0 "${servers[-1]}" 2> /dev/null || [ $SECONDS -ge $deadline ]; then
+      echo "the server did not start: ${*:2}" >&2
+      [ ! -d "$work/kafka-$port" ] || tail -n 20 "$work/kafka-$port"/*.log >&2
+      exit 1
+    fi
+    sleep 0.2
+  done
+}
+
+# start_kafka VERSION PORT [ARGUMENT...]: the arguments are those of tests/real-kafka/start.
+start_kafka() {
+  require java mvn
+  tests/real-kafka/get "$1" > /dev/null || exit 1
+  start_server "$2" tests/real-kafka/start "$1" "$2" "$work/kafka-$2" "${@:3}"
+}
+
+# start_fencepost PORT [ARGUMENT...]: the arguments are those of `fencepost serve`.
+start_fencepost() { start_server "$1" "$fencepost" serve --quiet --port "$@"; }
