@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "protocol/base/base64.h"
+#include "protocol/base/terminal_text.h"
 #include "protocol/base/utf8.h"
 
 namespace fencepost::protocol {
@@ -105,8 +106,10 @@ void append_json_string(std::string& out, std::string_view text) {
       out += "\\u00";
       out += digits[static_cast<unsigned char>(letter) >> 4];
       out += digits[static_cast<unsigned char>(letter) & 15];
+    } else if (static_cast<unsigned char>(letter) < 0x7f) {
+      out += letter;
     } else {
-      out += text.substr(i, character.size);
+      out += escape_json_controls(text.substr(i, character.size));
     }
     i += character.size;
   }

@@ -106,6 +106,8 @@ foreach records : [
   protocol_sources += files('records/' + records + '.cc')
 endforeach
 
+protocol_sources += files('base/terminal_text.cc', 'coordinator_partition.cc')
+
 protocol_dependencies = [
   dependency('nlohmann_json'),
   dependency('libcrypto'),

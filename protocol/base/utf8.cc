@@ -1,6 +1,6 @@
 #include "protocol/base/utf8.h"
 
-#include <algorithm>
+#include "protocol/base/terminal_text.h"
 
 namespace fencepost {
 
@@ -37,6 +37,14 @@ Utf8Character utf8_character(std::string_view text) {
   return {size, true};
 }
 
+std::uint32_t utf8_code_point(std::string_view character) {
+  const ByteView bytes = as_bytes(character);
+  if (bytes.size() == 1) return bytes[0];
+  std::uint32_t code = bytes[0] & (0x7fU >> bytes.size());
+  for (const std::uint8_t byte : bytes.subspan(1)) code = code << 6 | (byte & 0x3fU);
+  return code;
+}
+
 std::size_t utf8_size(std::string_view text) {
   std::size_t size = 0;
   while (size < text.size()) {
@@ -48,10 +56,7 @@ std::size_t utf8_size(std::string_view text) {
 }
 
 std::string readable(ByteView bytes) {
-  const bool has_control_characters =
-      std::ranges::any_of(bytes, [](std::uint8_t byte) { return byte < 0x20 || byte == 0x7f; });
-  if (has_control_characters || utf8_size(as_text(bytes)) < bytes.size())
-    return "0x" + to_hex(bytes);
+  if (escape_controls(as_text(bytes)) != as_text(bytes)) return "0x" + to_hex(bytes);
   return std::string(as_text(bytes));
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,6 +18,8 @@ struct Utf8Character {
 };
 // `text` is not empty.
 Utf8Character utf8_character(std::string_view text);
+// Decodes the bytes of exactly one valid character.
+std::uint32_t utf8_code_point(std::string_view character);
 
 // How many bytes at the front are UTF-8: all, when the text is.
 std::size_t utf8_size(std::string_view text);
