@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,8 @@ struct HangingScope {
   // Younger ones are told of all the same. Where no coordinator lists such a one it is not certain
   // to hang: it may be one that this user may not see.
   bool includes_younger = false;
+  // If not empty, only these are searched. Those that no longer exist are skipped.
+  [[no_unique_address]] std::set<TopicPartition> partitions = {};
 };
 
 struct HangingTransaction {
@@ -33,6 +36,9 @@ struct HangingTransaction {
   // False: a coordinator that is down, does not answer, or that this user may not see into, may yet
   // end it, and may have told that it is committed. `reason` says so.
   bool is_certain = true;
+  // It is uncertain because a coordinator is down, moving or loading: a later search may tell.
+  bool is_coordinator_unavailable = false;
+  std::optional<DescribedTransaction> described = std::nullopt;  // the coordinator's current state
 };
 
 struct HangingSearch {
@@ -40,7 +46,12 @@ struct HangingSearch {
   std::vector<PartitionProducers> could_not_ask;  // no leader, or no answer from it: why
   std::int64_t partitions_searched = 0;
   std::int64_t open_transactions = 0;  // of any age
+  // Open transactions that their coordinator will end, or that are too young to be checked.
+  std::vector<HangingTransaction> pending = {};
 };
+
+// `found` followed by `pending`.
+std::vector<HangingTransaction> all_open(const HangingSearch& search);
 
 // Compares what the leaders hold open with what the coordinators know. What it finds is looked at
 // twice, so that a transaction that ends meanwhile is not called hanging. `now_ms` is the wall

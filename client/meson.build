@@ -35,5 +35,16 @@ client_sources = files(
   'sticky_assignor.cc',
 )
 
+client_sources += files(
+  'admin/coordinator_log.cc',
+  'admin/decision.cc',
+  'admin/group_blockers.cc',
+  'admin/log_scan.cc',
+  'admin/markers.cc',
+  'admin/open_records.cc',
+  'admin/open_transaction.cc',
+  'admin/partitions.cc',
+)
+
 client_lib = static_library('client', client_sources, dependencies: [protocol, asio])
 client = declare_dependency(link_with: client_lib, dependencies: [protocol, asio])

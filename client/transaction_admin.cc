@@ -4,9 +4,9 @@
 #include <iterator>
 #include <map>
 
+#include "client/admin/markers.h"
 #include "client/explained.h"
 #include "client/retry.h"
-#include "protocol/messages/write_txn_markers.h"
 
 namespace fencepost::client {
 
@@ -134,22 +134,32 @@ Task<std::vector<CoordinatorTransactions>> list_transactions(ClusterClient& clus
   co_return all;
 }
 
+std::vector<TopicPartition> transaction_partitions(const DescribedTransaction& transaction) {
+  std::vector<TopicPartition> partitions;
+  for (const auto& topic : transaction.state.topics)
+    for (const std::int32_t index : topic.partitions) partitions.push_back({topic.topic, index});
+  return partitions;
+}
+
 Task<DescribedTransaction> describe_transaction(ClusterClient& cluster,
                                                 std::string transactional_id) {
   if (cluster.brokers().empty()) {  // they name the coordinator
     Result<void> known = co_await learn_brokers(cluster);
     if (!known) co_return known.error();
   }
-  Backoff backoff(RetryPolicy(), cluster.clock().now(), 0);
+  RetryPolicy policy;
+  policy.time_max = cluster.options().connection.request_timeout;
+  policy.repeat_unknown_outcome = true;
+  Backoff backoff(policy, cluster.clock().now(), 0);
   while (true) {
     CallOptions options;
     options.fresh_lookup = backoff.needs_fresh_lookup();
     Result<DescribedTransaction> described =
         co_await describe_once(cluster, transactional_id, options);
-    if (!described) co_return described.error();
-    // A coordinator that has just moved, or still loads.
-    const std::optional<Instant> again =
-        backoff.after(described->state.error_code, cluster.clock().now());
+    const Instant now = cluster.clock().now();
+    const std::optional<Instant> again = described.ok()
+                                             ? backoff.after(described->state.error_code, now)
+                                             : backoff.after(described.error(), now);
     if (!again.has_value()) co_return described;
     co_await cluster.clock().sleep_until(*again);
   }
@@ -185,22 +195,7 @@ Task<std::vector<PartitionProducers>> describe_producers(ClusterClient& cluster,
 }
 
 Task<ErrorCode> write_abort_marker(ClusterClient& cluster, AbortMarker marker) {
-  protocol::WriteTxnMarkersRequest request;
-  auto& written = request.markers.emplace_back();
-  written.producer_id = marker.producer_id;
-  written.producer_epoch = marker.producer_epoch;
-  written.coordinator_epoch = marker.coordinator_epoch;
-  written.transaction_result = false;
-  auto& topic = written.topics.emplace_back();
-  topic.name = marker.partition.topic;
-  topic.partition_indexes.push_back(marker.partition.partition);
-  Result<protocol::WriteTxnMarkersResponse> response =
-      co_await cluster.call_leader(marker.partition, std::move(request));
-  if (!response) co_return response.error();
-  if (response->markers.empty() || response->markers.front().topics.empty() ||
-      response->markers.front().topics.front().partitions.empty())
-    co_return lacks(to_string(marker.partition));
-  co_return response->markers.front().topics.front().partitions.front().error_code;
+  return write_marker(cluster, std::move(marker), MarkerType::abort);
 }
 
 }  // namespace fencepost::client

@@ -42,7 +42,11 @@ struct DescribedTransaction {
   protocol::DescribeTransactionsResponse::TransactionState state;
 };
 
-// API 65, to the coordinator of that id; asked again while it moves or loads.
+// The partitions that the coordinator has in the transaction.
+std::vector<TopicPartition> transaction_partitions(const DescribedTransaction& transaction);
+
+// API 65, to the coordinator of that id. Retries within the request timeout while the coordinator
+// is down, moving or loading.
 Task<DescribedTransaction> describe_transaction(ClusterClient& cluster,
                                                 std::string transactional_id);
 

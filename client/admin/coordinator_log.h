@@ -1,0 +1,45 @@
+// Reads the history of producers from __transaction_state. DescribeTransactions shows only the
+// latest transaction; the log keeps earlier decisions, with their partitions, until it is
+// compacted.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "client/transaction_admin.h"
+
+namespace fencepost::client {
+
+// One PrepareCommit or PrepareAbort record.
+struct LoggedDecision {
+  bool is_commit = false;
+  std::int32_t producer_epoch = 0;
+  std::int64_t timestamp_ms = 0;  // by the coordinator's clock
+  bool bumps_epoch = false;       // transaction version 2: the records have the previous epoch
+};
+
+struct ProducerHistory {
+  std::map<TopicPartition, std::vector<LoggedDecision>> decisions;  // oldest first
+  std::optional<DescribedTransaction> latest;
+  // Compaction may have removed records before this time. Empty: nothing was removed.
+  std::optional<std::int64_t> complete_since_ms;
+};
+
+// The partitions of interest for each producer id.
+using WantedHistories = std::map<std::int64_t, std::set<TopicPartition>>;
+using ProducerHistories = std::map<std::int64_t, ProducerHistory>;
+
+// Reads one partition of __transaction_state, which needs READ on that topic. Producers that it
+// does not mention are left out. Errors: those of scan_log(); malformed for an unreadable record.
+Task<ProducerHistories> read_coordinator_log(ClusterClient& cluster, TopicPartition log,
+                                             WantedHistories wanted);
+
+// Finds the latest state of a producer in all of __transaction_state, for brokers before Kafka 3.0,
+// which lack ListTransactions. Empty: no coordinator knows the producer. Errors as above.
+Task<std::optional<DescribedTransaction>> find_in_coordinator_logs(ClusterClient& cluster,
+                                                                   std::int64_t producer_id);
+
+}  // namespace fencepost::client

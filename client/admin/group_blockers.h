@@ -1,0 +1,33 @@
+// Finds the transactions that block a consumer group: those with pending offsets of the group
+// (KIP-447), and those that hold back the last stable offset of a partition that it reads.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "client/hanging_transactions.h"
+
+namespace fencepost::client {
+
+struct GroupBlocker {
+  // Empty for unstable offsets whose transaction could not be identified. Its `reason` is empty
+  // when the coordinator will end it.
+  std::optional<HangingTransaction> transaction;
+  std::set<TopicPartition> blocked;
+  bool holds_offsets = false;  // false: it holds back the last stable offset
+};
+
+struct GroupBlockers {
+  std::vector<GroupBlocker> blockers;
+  std::vector<PartitionProducers> unchecked;  // each with its failure
+};
+
+// Checks `assigned` and every partition with a committed or pending offset. A transaction counts
+// only if it stays open for a second, so a healthy stream of short ones blocks nothing. Identifying
+// the transaction behind unstable offsets needs READ on __consumer_offsets and Kafka 3.0.
+Task<GroupBlockers> find_group_blockers(ClusterClient& cluster, std::string group,
+                                        std::set<TopicPartition> assigned);
+
+}  // namespace fencepost::client

@@ -1,0 +1,98 @@
+#include "client/admin/log_scan.h"
+
+#include <optional>
+#include <utility>
+
+#include "client/explained.h"
+#include "client/reader.h"
+#include "client/retry.h"
+#include "protocol/messages/fetch.h"
+
+namespace fencepost::client {
+
+namespace {
+
+constexpr int last_fetch_with_topic_names = 12;
+constexpr std::int32_t scan_fetch_bytes = 1 << 20;
+
+Task<protocol::FetchResponse> fetch_uncommitted(ClusterClient& cluster, TopicPartition partition,
+                                                std::int64_t offset, std::int32_t bytes_max) {
+  protocol::FetchRequest request;
+  auto& topic = request.topics.emplace_back();
+  topic.topic = partition.topic;
+  auto& wanted = topic.partitions.emplace_back();
+  wanted.partition = partition.partition;
+  wanted.fetch_offset = offset;
+  wanted.partition_max_bytes = bytes_max;
+  Attempt<protocol::FetchResponse> attempt = [&, is_retry = false](bool) mutable {
+    CallOptions call;
+    call.version_max = last_fetch_with_topic_names;
+    call.fresh_lookup = std::exchange(is_retry, true);
+    return cluster.call_leader(partition, request, call);
+  };
+  RetryPolicy policy;
+  policy.time_max = cluster.options().connection.request_timeout;
+  policy.repeat_unknown_outcome = true;
+  co_return co_await run_with_retries(cluster.clock(), policy, 0, attempt);
+}
+
+Result<FetchedBatches> batches_in(const protocol::FetchResponse& response,
+                                  const TopicPartition& partition) {
+  const std::string step = "Fetch of " + to_string(partition);
+  if (first_error(response) != protocol::ErrorCode::none)
+    return error_of(step, first_error(response));
+  if (response.responses.empty() || response.responses.front().partitions.empty())
+    return malformed(step + " returned no partition");
+  const auto& data = response.responses.front().partitions.front();
+  FetchedBatches fetched{{}, data.high_watermark, data.last_stable_offset};
+  if (!data.records) return fetched;
+  Result<std::vector<protocol::RecordBatchView>> batches =
+      protocol::open_batches(data.records->bytes);
+  if (!batches) return batches.error();
+  for (const protocol::RecordBatchView& batch : *batches)
+    if (!batch.is_crc_valid()) return malformed(step + " returned a batch with a wrong CRC");
+  fetched.batches = std::move(*batches);
+  return fetched;
+}
+
+}  // namespace
+
+Task<FetchedBatches> fetch_batches(ClusterClient& cluster, TopicPartition partition,
+                                   std::int64_t offset, std::int32_t bytes_max) {
+  Result<protocol::FetchResponse> response =
+      co_await fetch_uncommitted(cluster, partition, offset, bytes_max);
+  if (response.ok() && first_error(*response) == protocol::ErrorCode::offset_out_of_range) {
+    Result<std::int64_t> start = co_await list_offset_within(
+        cluster, partition, earliest_timestamp, IsolationLevel::read_uncommitted,
+        cluster.options().connection.request_timeout);
+    if (!start) co_return start.error();
+    if (*start > offset)
+      response = co_await fetch_uncommitted(cluster, partition, *start, bytes_max);
+  }
+  if (!response) co_return response.error();
+  co_return batches_in(*response, partition);
+}
+
+Task<void> scan_log(ClusterClient& cluster, TopicPartition partition, std::int64_t offset,
+                    BatchVisitor visit) {
+  const Instant deadline = cluster.clock().now() + cluster.options().connection.request_timeout;
+  std::optional<std::int64_t> end;
+  while (cluster.clock().now() < deadline) {
+    Result<FetchedBatches> fetched =
+        co_await fetch_batches(cluster, partition, offset, scan_fetch_bytes);
+    if (!fetched) co_return fetched.error();
+    if (!end) end = fetched->high_watermark;
+    for (const protocol::RecordBatchView& batch : fetched->batches) {
+      if (!visit(batch)) co_return Result<void>();
+      offset = batch.header().last_offset() + 1;
+    }
+    if (offset >= *end) co_return Result<void>();
+    if (fetched->batches.empty())
+      co_return Error{ErrorKind::stalled, to_string(partition) + " returned no records at offset " +
+                                              std::to_string(offset)};
+  }
+  co_return Error{ErrorKind::stalled,
+                  "reading " + to_string(partition) + " took longer than the request timeout"};
+}
+
+}  // namespace fencepost::client

@@ -1,0 +1,32 @@
+// Inspects one open transaction before an operator ends it. Where a broker is too old for the admin
+// APIs of KIP-664, the same facts are read from the logs.
+#pragma once
+
+#include <vector>
+
+#include "client/hanging_transactions.h"
+
+namespace fencepost::client {
+
+// Lists the producers that have an open transaction on the partition.
+Task<std::vector<ActiveProducer>> open_producers(ClusterClient& cluster, TopicPartition partition);
+
+// Checks whether the transaction hangs; `reason` is empty when it does not. When the check cannot
+// be made, `is_certain` is false and `reason` says why. `age_min` is as in HangingScope, and
+// `now_ms` is the wall clock.
+Task<HangingTransaction> check_hanging(ClusterClient& cluster, TopicPartition partition,
+                                       ActiveProducer producer, Duration age_min,
+                                       std::int64_t now_ms);
+
+// The partitions on which an abort by the coordinator would do harm.
+struct FenceRisks {
+  // They have no reachable leader. Kafka 4.4.0 skips their markers (KAFKA-20734).
+  std::vector<TopicPartition> leaderless;
+  // They hold open records of an earlier epoch, which the abort marker would discard too.
+  std::vector<TopicPartition> with_earlier_records;
+};
+
+// Checks the partitions of an ongoing transaction, as far as the user may see them.
+Task<FenceRisks> find_fence_risks(ClusterClient& cluster, const DescribedTransaction& transaction);
+
+}  // namespace fencepost::client
