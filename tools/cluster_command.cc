@@ -5,6 +5,7 @@
 #include <csignal>
 #include <cstdio>
 
+#include "protocol/base/terminal_text.h"
 #include "protocol/base/text.h"
 #include "tools/complain.h"
 #include "tools/exit_code.h"
@@ -146,7 +147,7 @@ bool ClusterCommand::wait_until(const std::function<bool()>& done, Duration pati
 }
 
 void say(const std::string& line) {
-  std::puts(line.c_str());
+  std::puts(escape_controls(line).c_str());
   std::fflush(stdout);
 }
 

@@ -6,13 +6,27 @@
 
 #include <cstdio>
 #include <string>
-#include <utility>
+#include <string_view>
+#include <type_traits>
+
+#include "protocol/base/terminal_text.h"
 
 namespace fencepost::tools {
 
+// Escapes the control characters of a string, and passes any other value through.
+template <class Argument>
+decltype(auto) escape_argument(const Argument& argument) {
+  if constexpr (std::is_convertible_v<const Argument&, std::string_view>)
+    return escape_controls(argument);
+  else
+    return argument;
+}
+
+// Arguments may come from a cluster and are escaped, so line breaks belong in the format.
 template <class... Arguments>
 void complain(fmt::format_string<Arguments...> format, Arguments&&... arguments) {
-  const std::string text = fmt::format(format, std::forward<Arguments>(arguments)...);
+  const std::string text =
+      fmt::format(fmt::runtime(fmt::string_view(format)), escape_argument(arguments)...);
   std::fwrite(text.data(), 1, text.size(), stderr);
 }
 

@@ -10,6 +10,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "protocol/base/terminal_text.h"
 #include "tools/cluster_command.h"
 #include "tools/complain.h"
 #include "tools/conform/as_scenario.h"
@@ -74,7 +75,8 @@ Result<void> make_opponent(const ConformOptions& options, Sides& sides) {
   sides.names.other = "minibroker " + opponent->settings.era.name;
   if (!options.is_json) {
     fmt::print("in-process: minibroker as Kafka {}\n", opponent->settings.era.name);
-    for (const std::string& note : opponent->notes) fmt::print("  as the cluster: {}\n", note);
+    for (const std::string& note : opponent->notes)
+      fmt::print("  as the cluster: {}\n", escape_controls(note));
   }
   sides.one.known.join_delay = opponent->settings.group_initial_rebalance_delay;
   sides.other_side = conform::make_simulated_side(std::move(opponent->settings));
@@ -138,7 +140,7 @@ void print_json(const Outcome& outcome) {
                                       {"one", it.shrunk.played.difference->one},
                                       {"other", it.shrunk.played.difference->other}});
   }
-  fmt::print("{}\n", summary.dump());
+  fmt::print("{}\n", escape_json_controls(summary.dump()));
 }
 
 void print_text(const Outcome& outcome, const conform::Names& names) {
@@ -151,7 +153,7 @@ void print_text(const Outcome& outcome, const conform::Names& names) {
     const conform::Step& step = it.shrunk.program.steps[difference.step];
     fmt::print("\nseed {}, {} v{} after {} steps\n  {}: {}\n  {}: {}\n", it.seed,
                protocol::to_string(step.api), step.version, difference.step, names.one,
-               difference.one, names.other, difference.other);
+               escape_controls(difference.one), names.other, escape_controls(difference.other));
   }
   fmt::print("\n{} of {} programs equal to the end; {} of {} answers equal\n",
              outcome.equal_programs, outcome.programs, outcome.equal_answers(), outcome.answers());

@@ -3,8 +3,11 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <cstdio>
+#include <string>
 #include <system_error>
+#include <vector>
 
 #include "tools/api.h"
 #include "tools/bench.h"
@@ -20,6 +23,7 @@
 #include "tools/serve.h"
 #include "tools/torture.h"
 #include "tools/txn.h"
+#include "tools/txn/kafka_arguments.h"
 #include "tools/worker.h"
 
 namespace fencepost::tools {
@@ -31,6 +35,17 @@ int exit_code_with_output(int exit_code) {
   if (std::fflush(stdout) == 0 && std::ferror(stdout) == 0) return exit_code;
   complain("fencepost: the standard output cannot be written\n");
   return exit_code == exit_held ? exit_not_held : exit_code;
+}
+
+// The arguments in reverse order, as CLI11 takes them.
+std::vector<std::string> parser_arguments(int argc, char** argv) {
+  std::vector<std::string> arguments(argv + std::min(argc, 1), argv + argc);
+  if (!arguments.empty() && arguments.front() == "txn") {
+    arguments = txn::normalize_arguments({arguments.begin() + 1, arguments.end()});
+    arguments.insert(arguments.begin(), "txn");
+  }
+  std::ranges::reverse(arguments);
+  return arguments;
 }
 
 }  // namespace
@@ -58,7 +73,7 @@ int main(int argc, char** argv) {
   add_torture(app, exit_code);
   add_bench(app, exit_code);
   try {
-    app.parse(argc, argv);
+    app.parse(parser_arguments(argc, argv));
   } catch (const CLI::ParseError& error) {
     return exit_code_with_output(app.exit(error) == 0 ? exit_held : exit_wrong_input);
   } catch (const std::system_error&) {

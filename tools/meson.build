@@ -150,5 +150,13 @@ tools_sources = files(
   'txn.cc',
   'txn/commands.cc',
   'worker.cc',
+  'txn/blocker_report.cc',
+  'txn/end_on_partition.cc',
+  'txn/fence.cc',
+  'txn/find_hanging.cc',
+  'txn/kafka_arguments.cc',
+  'txn/prometheus.cc',
+  'txn/running.cc',
+  'txn/summaries.cc',
 )
 tools_dependencies = [client, fencing_example, torture_parts, minibroker_server, conform, page, scenario, tables, wire, dependency('fmt'), dependency('CLI11')]

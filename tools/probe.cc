@@ -6,8 +6,10 @@
 #include <fmt/format.h>
 
 #include <memory>
+#include <set>
 
 #include "client/explained.h"
+#include "client/range_assignor.h"
 #include "client/reader.h"
 #include "client/retry.h"
 #include "client/transaction_admin.h"
@@ -18,6 +20,7 @@
 #include "tools/scenario/values.h"
 #include "tools/table.h"
 #include "tools/topics.h"
+#include "tools/txn/blocker_report.h"
 
 namespace fencepost::tools {
 
@@ -37,6 +40,8 @@ struct ProbeOptions {
 
 struct Probe {
   Table table{{"Subject", "Fact", "Value"}, {}};
+  std::set<TopicPartition> assigned;  // to the members of the group
+  int group_exit_code = exit_held;
   void add(const std::string& subject, const std::string& fact, std::string value) {
     table.rows.push_back({subject, fact, std::move(value)});
   }
@@ -50,6 +55,9 @@ std::string or_none(const std::optional<std::string>& text) {
 template <class Request>
 Task<typename Request::Response> ask_coordinator(ClusterClient& cluster, std::string group,
                                                  Request request) {
+  // A cluster that cannot be reached at all fails at once.
+  const auto any = co_await cluster.any_connection();
+  if (!any) co_return any.error();
   client::RetryPolicy policy;
   policy.time_max = cluster.options().connection.request_timeout;
   policy.repeat_unknown_outcome = true;
@@ -60,9 +68,11 @@ Task<typename Request::Response> ask_coordinator(ClusterClient& cluster, std::st
     Request copy = request;
     Result<typename Request::Response> answer = co_await cluster.call_coordinator(
         client::CoordinatorType::group, group, std::move(copy), call);
-    if (!answer || answer->groups.empty()) co_return answer;
-    const std::optional<Instant> again =
-        backoff.after(answer->groups.front().error_code, cluster.clock().now());
+    if (answer.ok() && answer->groups.empty()) co_return answer;
+    const Instant now = cluster.clock().now();
+    const std::optional<Instant> again = answer.ok()
+                                             ? backoff.after(answer->groups.front().error_code, now)
+                                             : backoff.after(answer.error(), now);
     if (!again.has_value()) co_return answer;
     co_await cluster.clock().sleep_until(*again);
   }
@@ -89,6 +99,10 @@ Task<bool> probe_consumer_group(ClusterClient& cluster, std::string group, Probe
                "epoch " + std::to_string(member.member_epoch) + ", instance " +
                    or_none(member.instance_id) + ", client " + member.client_id + " at " +
                    member.client_host);
+  for (const auto& member : described.members)
+    for (const auto& topic : member.assignment.topic_partitions)
+      for (const std::int32_t index : topic.partitions)
+        probe->assigned.insert({topic.topic_name, index});
   co_return true;
 }
 
@@ -114,6 +128,10 @@ Task<bool> probe_classic_group(ClusterClient& cluster, std::string group, Probe*
     probe->add(subject, "member " + member.member_id,
                "instance " + or_none(member.group_instance_id) + ", client " + member.client_id +
                    " at " + member.client_host);
+  if (described.protocol_type == "consumer")
+    for (const auto& member : described.members)
+      if (const auto assigned = client::decode_assignment(member.member_assignment))
+        probe->assigned.insert(assigned->begin(), assigned->end());
   co_return described.group_state != "Dead";
 }
 
@@ -185,6 +203,10 @@ Task<bool> probe_all(ClusterClient& cluster, const ProbeOptions* options, Probe*
       if (!is_known) co_return is_known.error();
       is_clear = *is_known;
     }
+    Result<int> exit_code = co_await txn::report_blockers(
+        cluster, &options->cluster, options->group, probe->assigned, &probe->table);
+    if (!exit_code) co_return exit_code.error();
+    probe->group_exit_code = *exit_code;
   }
   if (!options->transactional_id.empty()) {
     Result<bool> is_ended = co_await probe_transaction(cluster, options->transactional_id, probe);
@@ -219,22 +241,24 @@ int run(const ProbeOptions& options) {
     fmt::print("{}", options.is_json ? to_json_lines(probe.table) : to_text(probe.table));
   if (!is_clear) return exit_unreachable;
   if (!is_clear->ok()) return report_error("probe", is_clear->error());
-  return **is_clear ? exit_held : exit_not_held;
+  return **is_clear ? probe.group_exit_code : exit_not_held;
 }
 
 }  // namespace
 
 void add_probe(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<ProbeOptions>();
-  CLI::App* probe = app.add_subcommand(
-      "probe",
-      "What fences a group and a transactional.id right now; exit code 1 when something is open "
-      "or unknown");
+  CLI::App* probe =
+      app.add_subcommand("probe",
+                         "Show what blocks a group, a transactional.id or a partition; exit code 1 "
+                         "if something is blocked, open or does not exist");
   options->cluster.add_to(*probe);
-  probe->add_option("--group", options->group, "Consumer group");
-  probe->add_option("--transactional-id", options->transactional_id, "Of the producer");
-  probe->add_option("--partition", options->partition, "Snapshot partition, as state-0");
-  probe->add_flag("--json", options->is_json, "One JSON object a line");
+  probe->add_option("--group", options->group, "Explain why this consumer group is stuck");
+  probe->add_option("--transactional-id", options->transactional_id,
+                    "Show the state of this transactional.id");
+  probe->add_option("--partition", options->partition,
+                    "Show the open transactions of this partition, such as state-0");
+  probe->add_flag("--json", options->is_json, "Print one JSON object per line");
   probe->callback([options, &exit_code] { exit_code = run(*options); });
 }
 

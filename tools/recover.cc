@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include "fencing/recover_snapshots.h"
+#include "protocol/base/terminal_text.h"
 #include "protocol/base/utf8.h"
 #include "tools/cluster_command.h"
 #include "tools/complain.h"
@@ -41,7 +42,7 @@ std::string to_json_lines(const fencing::Recovery& recovery) {
     nlohmann::ordered_json line;
     line["key"] = json_of(key);
     line["value"] = json_of(value.text());
-    text += line.dump() + "\n";
+    text += escape_json_controls(line.dump()) + "\n";
   }
   return text;
 }
@@ -105,15 +106,16 @@ int run(const RecoverOptions& options) {
 void add_recover(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<RecoverOptions>();
   CLI::App* recover = app.add_subcommand(
-      "recover", "Read a snapshot topic to its high watermark; the latest value of each key");
+      "recover", "Print the latest committed value of each key, read up to the high watermark");
   options->cluster.add_to(*recover);
-  recover->add_option("partition", options->partition, "TOPIC-PARTITION, as state-0")->required();
+  recover->add_option("partition", options->partition, "TOPIC-PARTITION, such as state-0")
+      ->required();
   recover
       ->add_option("--stall-timeout", options->stall_timeout,
-                   "Fail when nothing advances for so long")
+                   "Fail after this long without progress")
       ->capture_default_str();
   recover->add_option("--output", options->output, "Write the JSON lines to this file");
-  recover->add_flag("--json")->description("One JSON object a line, as always");
+  recover->add_flag("--json")->description("No effect: the output is always JSON lines");
   recover->callback([options, &exit_code] { exit_code = run(*options); });
 }
 

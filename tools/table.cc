@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "protocol/base/terminal_text.h"
 #include "protocol/base/text.h"
 
 namespace fencepost::tools {
@@ -34,13 +35,16 @@ std::string camel_case(std::string name) {
 }  // namespace
 
 std::string aligned(const std::vector<std::vector<std::string>>& rows, std::size_t indentation) {
+  std::vector<std::vector<std::string>> escaped = rows;
+  for (auto& row : escaped)
+    for (std::string& cell : row) cell = escape_controls(cell);
   std::vector<std::size_t> widths;
-  for (const auto& row : rows) {
+  for (const auto& row : escaped) {
     widths.resize(std::max(widths.size(), row.size()));
     for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], row[i].size());
   }
   std::string text;
-  for (const auto& row : rows) {
+  for (const auto& row : escaped) {
     std::string line(indentation, ' ');
     for (std::size_t i = 0; i < row.size(); ++i)
       line += row[i] + std::string(widths[i] - row[i].size() + 2, ' ');
@@ -67,7 +71,7 @@ std::string to_json_lines(const Table& table) {
       object[camel_case(table.columns[i])] = json_of(row[i]);
     text += object.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
   }
-  return text;
+  return escape_json_controls(text);
 }
 
 }  // namespace fencepost::tools

@@ -20,6 +20,7 @@ struct Table {
 };
 
 // Columns as wide as their widest cell, two spaces apart, behind so many; a line each.
+// Control characters in cells are escaped.
 std::string aligned(const std::vector<std::vector<std::string>>& rows, std::size_t indentation = 0);
 
 std::string to_text(const Table& table);

@@ -9,6 +9,8 @@ test('lifecycle', find_program('lifecycle.py'), args: [fencepost],
   suite: 'interop', env: interop_environment, timeout: 60)
 test('control', find_program('control.py'), args: [fencepost],
   suite: 'interop', env: interop_environment, timeout: 120)
+test('transaction_commands', find_program('transaction_commands.py'), args: [fencepost],
+  suite: 'interop', env: interop_environment, timeout: 240)
 test('page', find_program('page.py'), args: [fencepost],
   suite: 'interop', env: interop_environment, timeout: 120)
 # The server answers as the minibroker in the process of conform does, whatever the wire does to it.

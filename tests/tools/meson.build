@@ -19,6 +19,8 @@ tools_tests = files(
   'wire/input_test.cc',
   'wire/json_layout_test.cc',
   'wire/lines_test.cc',
+  'decision_test.cc',
+  'terminal_text_test.cc',
 )
 
 test('tools', executable('tools_test', tools_tests, override_options: unoptimised,

@@ -24,8 +24,12 @@ struct TxnOptions {
   std::string age_min = "15";  // minutes, or with a unit
   std::string watch;
   bool is_confirmed = false;
-  bool is_forced = false;  // abort also what does not hang
+  bool is_forced = false;  // override the safety checks
   bool is_json = false;
+  bool is_prometheus = false;
+  std::optional<std::int64_t> producer_id = std::nullopt;
+  std::optional<std::int16_t> producer_epoch = std::nullopt;
+  std::optional<std::int32_t> coordinator_epoch = std::nullopt;
 };
 
 int list_transactions(const TxnOptions& options);
@@ -35,6 +39,10 @@ int find_hanging(const TxnOptions& options);
 // By transactional.id: as fence. By partition and start offset: an abort marker with the epochs
 // that the leader tells, if the transaction hangs.
 int abort_transaction(const TxnOptions& options);
+// Fences the producer of `transactional_id` if it has an ongoing transaction.
+int abort_by_transactional_id(const TxnOptions& options);
+// Writes the missing commit marker of a hanging transaction that the coordinator committed.
+int commit_transaction(const TxnOptions& options);
 // InitProducerId for each id, which aborts what its producer left open.
 int fence_producers(const TxnOptions& options);
 

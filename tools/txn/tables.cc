@@ -78,6 +78,16 @@ Table hanging_table(const std::vector<client::HangingTransaction>& transactions,
   return table;
 }
 
+Table with_assessments(Table table, const std::vector<client::Assessment>& assessments) {
+  table.columns.insert(table.columns.end(), {"Decision", "Records", "IsCountExact", "Evidence"});
+  for (std::size_t i = 0; i < table.rows.size(); ++i) {
+    const auto& [finding, records] = assessments.at(i);
+    table.rows[i].insert(table.rows[i].end(), {std::string(to_string(finding.decision)),
+                                               records.count, !records.failure, finding.evidence});
+  }
+  return table;
+}
+
 std::string why_not_open(const client::DescribedTransaction& transaction) {
   const auto& state = transaction.state;
   const std::string what = state.transactional_id + " is " + state.transaction_state + ": ";

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "client/admin/decision.h"
 #include "client/hanging_transactions.h"
 #include "client/transaction_admin.h"
 #include "tools/table.h"
@@ -20,6 +21,8 @@ Table producers_table(const client::PartitionProducers& partition);
 // and why.
 Table hanging_table(const std::vector<client::HangingTransaction>& transactions,
                     std::int64_t now_ms);
+// Appends the decision and the record count of one assessment to each row.
+Table with_assessments(Table table, const std::vector<client::Assessment>& assessments);
 
 // Why there is nothing to abort of a transaction that is not ongoing. One that is decided may still
 // hold readers back.

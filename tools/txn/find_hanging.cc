@@ -1,0 +1,74 @@
+// `fencepost txn find-hanging`. A transaction whose coordinator is unavailable is undetermined, and
+// never counts as hanging.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "client/admin/decision.h"
+#include "tools/complain.h"
+#include "tools/txn/prometheus.h"
+#include "tools/txn/running.h"
+#include "tools/txn/summaries.h"
+#include "tools/txn/tables.h"
+
+namespace fencepost::tools {
+
+namespace {
+
+constexpr const char* find_hanging_name = "txn find-hanging";
+
+// Reports what the search could not check, and returns the exit code for that.
+int report_search_gaps(const client::HangingSearch& search) {
+  int exit_code = exit_held;
+  for (const Error& error : txn::summarize_failures(search.could_not_ask))
+    exit_code = std::max(exit_code, txn::report_failure(find_hanging_name, error));
+  constexpr auto is_unavailable = &client::HangingTransaction::is_coordinator_unavailable;
+  const auto first = std::ranges::find_if(search.found, is_unavailable);
+  if (first == search.found.end()) return exit_code;
+  complain("fencepost {}: could not check {} open transactions; the first: {}\n", find_hanging_name,
+           std::ranges::count_if(search.found, is_unavailable), first->reason);
+  return exit_unreachable;
+}
+
+int find_hanging_once(const TxnOptions& options, const client::HangingScope& scope,
+                      ClusterCommand& command) {
+  const std::int64_t now_ms = txn::wall_clock_ms(command);
+  auto asked = txn::ask(command, find_hanging_name,
+                        client::find_hanging_transactions(command.cluster(), scope, now_ms));
+  if (!asked) return asked.exit_code;
+  client::HangingSearch& search = *asked.response;
+  const auto hanging = std::ranges::count_if(search.found, &client::HangingTransaction::is_certain);
+  const auto undetermined = std::ssize(search.found) - hanging;
+  if (options.is_prometheus) {
+    const auto backlogs = txn::ask(command, find_hanging_name,
+                                   txn::measure_backlogs(command.cluster(), &search, now_ms));
+    if (!backlogs) return backlogs.exit_code;
+    fmt::print("{}", txn::to_prometheus(search, *backlogs));
+  } else {
+    std::vector<client::HangingTransaction> shown = search.found;
+    std::erase_if(shown, [](const auto& it) { return it.is_coordinator_unavailable; });
+    const auto assessed =
+        txn::ask(command, find_hanging_name, client::assess_transactions(command.cluster(), shown));
+    if (!assessed) return assessed.exit_code;
+    txn::print_table(options, with_assessments(hanging_table(shown, now_ms), *assessed));
+    if (!options.is_json)
+      say(fmt::format("{} partitions searched, {} open transactions, {} hanging{}",
+                      search.partitions_searched, search.open_transactions, hanging,
+                      undetermined > 0 ? fmt::format(", {} undetermined", undetermined) : ""));
+  }
+  const int exit_code = report_search_gaps(search);
+  if (hanging > 0) return exit_not_held;
+  return std::max(exit_code, undetermined > 0 ? exit_not_held : exit_held);
+}
+
+}  // namespace
+
+int find_hanging(const TxnOptions& options) {
+  const Result<Duration> age = txn::parse_age(options.age_min);
+  if (!age) return report_error("txn", age.error());
+  const client::HangingScope scope{options.broker_id, options.topic, options.partition, *age};
+  return txn::run_connected(
+      options, [&](ClusterCommand& command) { return find_hanging_once(options, scope, command); });
+}
+
+}  // namespace fencepost::tools
