@@ -89,7 +89,7 @@ Task<GroupSample> sample_group(ClusterClient& cluster, std::string group,
     scope.partitions.insert(
         {offsets_log_topic,
          protocol::partition_for_key(group, static_cast<std::int32_t>(logs->size()))});
-  else
+  else if (is_retriable(logs.error()) || !sample.unstable.empty())  // Else no ACL is needed.
     sample.unchecked.push_back({{offsets_log_topic, -1}, logs.error(), {}});
   if (scope.partitions.empty()) co_return sample;
   const std::int64_t now_ms = to_timestamp(cluster.clock().wall_time());

@@ -134,8 +134,8 @@ client::Task<protocol::ErrorCode> write_planned_marker(client::ClusterClient& cl
 void print_marker_plan(const TxnOptions& options, const MarkerPlan& plan,
                        const std::string& sentence, const std::string& outcome) {
   const client::AbortMarker& marker = plan.marker;
-  const Cell start =
-      plan.transaction ? Cell(plan.transaction->producer.current_txn_start_offset) : Cell();
+  tools::Cell start;
+  if (plan.transaction) start = plan.transaction->producer.current_txn_start_offset;
   const Table table{{"Topic", "Partition", "StartOffset", "Outcome", "ProducerId", "ProducerEpoch",
                      "CoordinatorEpoch"},
                     {{marker.partition.topic, marker.partition.partition, start, outcome,
