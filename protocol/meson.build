@@ -107,6 +107,7 @@ foreach records : [
 endforeach
 
 protocol_sources += files('base/terminal_text.cc', 'coordinator_partition.cc')
+protocol_sources += files('tls/algorithms.cc')
 
 protocol_dependencies = [
   dependency('nlohmann_json'),

@@ -1,9 +1,11 @@
 // Certificates, keys and authorities out of PEM text.
+#include "protocol/tls/context.h"
+
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/ssl.h>
 
-#include "protocol/tls/session.h"
+#include "protocol/tls/algorithms.h"
 
 namespace fencepost::protocol::tls {
 
@@ -61,12 +63,27 @@ Result<void> trust(SSL_CTX* context, const std::string& authorities) {
     ++count;
   }
   if (count == 0) return unusable("there is no certificate in PEM form among the trusted ones");
+  // As in Java, any certificate in the store is a trust anchor, not only a self-signed root.
+  X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context), X509_V_FLAG_PARTIAL_CHAIN);
   return {};
 }
 
-int verify_mode(Context::Side side, ClientAuth client_auth) {
-  if (side == Context::Side::client) return SSL_VERIFY_PEER;
-  switch (client_auth) {
+Result<void> check_revocation(SSL_CTX* context, const std::string& lists) {
+  const BioPointer text = open(lists);
+  int count = 0;
+  while (X509_CRL* list = PEM_read_bio_X509_CRL(text.get(), nullptr, nullptr, nullptr)) {
+    count += X509_STORE_add_crl(SSL_CTX_get_cert_store(context), list);
+    X509_CRL_free(list);
+  }
+  if (count == 0) return unusable("ssl.crl.location holds no revocation list in PEM form");
+  X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context), X509_V_FLAG_CRL_CHECK);
+  return {};
+}
+
+int verify_mode(Context::Side side, const ContextSettings& settings) {
+  if (side == Context::Side::client)
+    return settings.verifies_server ? SSL_VERIFY_PEER : SSL_VERIFY_NONE;
+  switch (settings.client_auth) {
     case ClientAuth::none:
       return SSL_VERIFY_NONE;
     case ClientAuth::requested:
@@ -79,33 +96,41 @@ int verify_mode(Context::Side side, ClientAuth client_auth) {
 
 }  // namespace
 
-Result<Context> Context::make(Side side, const ContextSettings& settings) {
-  const std::shared_ptr<SSL_CTX> context(SSL_CTX_new(TLS_method()), &SSL_CTX_free);
-  CHECK(context != nullptr);
-  SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);
+Result<void> configure(SSL_CTX* context, Context::Side side, const ContextSettings& settings) {
+  using Side = Context::Side;
+  if (Result<void> restricted = restrict_algorithms(context, settings); !restricted.ok())
+    return unusable(restricted.error().text);
   // Who asks for a new handshake again and again costs the other side more than himself.
-  SSL_CTX_set_options(context.get(), SSL_OP_NO_RENEGOTIATION);
-  SSL_CTX_set_mode(context.get(),
-                   SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
-  SSL_CTX_set_verify(context.get(), verify_mode(side, settings.client_auth), nullptr);
+  SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION);
+  SSL_CTX_set_mode(context, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
+  SSL_CTX_set_verify(context, verify_mode(side, settings), nullptr);
   const std::string session_id = "fencepost";
-  SSL_CTX_set_session_id_context(context.get(), as_bytes(session_id).data(),
+  SSL_CTX_set_session_id_context(context, as_bytes(session_id).data(),
                                  static_cast<unsigned int>(session_id.size()));
   if (!settings.certificate_chain.empty()) {
-    if (Result<void> used = use_certificate(context.get(), settings); !used.ok())
-      return used.error();
+    if (Result<void> used = use_certificate(context, settings); !used.ok()) return used.error();
   } else if (side == Side::server) {
     return unusable("a server needs a certificate");
   }
   if (!settings.authorities.empty()) {
-    if (Result<void> trusted = trust(context.get(), settings.authorities); !trusted.ok())
+    if (Result<void> trusted = trust(context, settings.authorities); !trusted.ok())
       return trusted.error();
   } else if (side == Side::client) {
-    SSL_CTX_set_default_verify_paths(context.get());
+    SSL_CTX_set_default_verify_paths(context);
   } else if (settings.client_auth != ClientAuth::none) {
     return unusable("to ask clients for certificates, a server needs to know whom to trust");
   }
+  if (!settings.revocation_lists.empty())
+    if (Result<void> added = check_revocation(context, settings.revocation_lists); !added.ok())
+      return added;
   ERR_clear_error();
+  return {};
+}
+
+Result<Context> Context::make(Side side, const ContextSettings& settings) {
+  const std::shared_ptr<SSL_CTX> context(SSL_CTX_new(TLS_method()), &SSL_CTX_free);
+  CHECK(context != nullptr);
+  if (Result<void> done = configure(context.get(), side, settings); !done.ok()) return done.error();
   return Context(context, side);
 }
 

@@ -47,7 +47,8 @@ std::string certificate_problem(long result) {
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
-      return "its certificate is not vouched for by a trusted authority; check ssl.ca.location";
+      return "its certificate is not vouched for by a trusted authority; check ssl.ca.location or "
+             "ssl.truststore.location";
     case X509_V_ERR_CERT_HAS_EXPIRED:
       return "its certificate has expired";
     default:
@@ -97,7 +98,8 @@ Error Session::failure() const {
     text = "it does not speak TLS; check security.protocol and the port";
   else if (is_certificate_alert(reason))
     text =
-        "it does not accept our certificate; check ssl.certificate.location and ssl.key.location";
+        "it does not accept our certificate; check ssl.certificate.location and ssl.key.location, "
+        "or ssl.keystore.location";
   else if (code != 0)
     text = std::string("TLS: ") + ERR_reason_error_string(code);
   else
