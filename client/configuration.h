@@ -10,6 +10,7 @@
 
 #include "client/address.h"
 #include "client/connection.h"
+#include "client/settings/settings.h"
 #include "client/tcp_transport.h"
 
 namespace fencepost::client {
@@ -21,20 +22,24 @@ struct TransactionalProducerOptions;
 class Configuration {
  public:
   // Errors: invalid_argument for an unknown key, with the nearest known one, or a value that cannot
-  // be. The text never holds the value of a secret. Nothing is set then.
+  // be. The text never holds the value of a secret. Nothing is set then. Settings of Kafka's
+  // clients that have no effect here are accepted. client/README.md lists the keys.
   Result<void> set(std::string_view name, std::string_view value);
   // "name=value"
   Result<void> set(std::string_view assignment);
   // A whole property file, as parse_properties() takes it. As Kafka's clients do, it passes over
   // keys that mean nothing here (serializers, ...), except one that is nearly a key of ours. Those
   // of a group member have no effect either: metadata.max.age.ms and session.timeout.ms are in its
-  // GroupMembershipOptions. The error names the line.
+  // GroupMembershipOptions. The error names the line. Values are checked, and their variables
+  // resolved, by the function below that uses them.
   Result<void> read_properties(std::string_view text);
   // The same from a file. Error io when it cannot be read.
   Result<void> read_file(const std::string& path);
 
-  // Empty: nobody has said.
+  // Empty: not set, or not valid.
   const std::vector<Address>& bootstrap() const { return bootstrap_; }
+  // The same, with an error if the value is not valid.
+  Result<std::vector<Address>> bootstrap_servers() const;
   // With client id, timeout and SASL user. Error invalid_argument when the settings do not fit each
   // other (SASL without a user).
   Result<ConnectionOptions> connection() const;
@@ -46,24 +51,12 @@ class Configuration {
   Result<std::optional<TlsOptions>> tls() const;
 
  private:
-  bool uses_tls() const;
-  bool uses_sasl() const;
-  struct Setting {
-    std::string name;
-    std::string value;
-  };
-
-  void put(std::string_view name, std::string value);
-  // nullptr when it was never set.
-  const Setting* find(std::string_view name) const;
-  std::string text_of(std::string_view name) const;
-  // Of keys that mean the same the one that was set last, and not to nothing; nullptr if none was.
-  const Setting* last_of(std::initializer_list<std::string_view> names) const;
-  // What that one says: PEM itself, or for a key that ends with ".location" the name of a file.
-  Result<std::string> pem_of(std::initializer_list<std::string_view> names) const;
+  // `source` is put in front of the line number in errors.
+  Result<void> add_properties(std::string_view text, const std::string& source);
+  void update_bootstrap();
 
   std::vector<Address> bootstrap_;
-  std::vector<Setting> settings_;  // in the order in which they were set, each key once
+  Settings settings_;
 };
 
 }  // namespace fencepost::client

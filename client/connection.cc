@@ -12,6 +12,7 @@
 
 #include "client/address.h"
 #include "client/event.h"
+#include "client/network/login.h"
 #include "protocol/base/check.h"
 #include "protocol/messages/api_versions.h"
 #include "protocol/messages/headers.h"
@@ -257,7 +258,8 @@ Task<std::shared_ptr<Connection>> Connection::open(Transport& transport, Clock& 
   }
   if (!state->options.sasl.has_value()) co_return connection;
   SaslOptions sasl = *state->options.sasl;
-  Result<Duration> lifetime = co_await client::authenticate(*connection, std::move(sasl));
+  Result<Duration> lifetime =
+      co_await log_in(*connection, clock, std::move(sasl), state->options.request_timeout);
   if (!lifetime) co_return lifetime.error();
   // A little early, so that nothing is under way when the broker closes.
   if (lifetime.value() > Duration::zero()) state->expires = clock.now() + lifetime.value() * 9 / 10;

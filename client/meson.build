@@ -46,5 +46,28 @@ client_sources += files(
   'admin/partitions.cc',
 )
 
-client_lib = static_library('client', client_sources, dependencies: [protocol, asio])
+# Settings and credentials.
+client_sources += files(
+  'network/bearer_token.cc',
+  'network/login.cc',
+  'network/token_command.cc',
+  'network/token_endpoint.cc',
+  'network/token_source.cc',
+  'settings/ignored_keys.cc',
+  'settings/jaas.cc',
+  'settings/jks.cc',
+  'settings/key_store.cc',
+  'settings/keys.cc',
+  'settings/oauth_settings.cc',
+  'settings/pkcs12.cc',
+  'settings/providers.cc',
+  'settings/sasl_settings.cc',
+  'settings/settings.cc',
+  'settings/text_file.cc',
+  'settings/tls_settings.cc',
+)
+
+client_lib = static_library('client', client_sources,
+  dependencies: [protocol, asio, dependency('cpp-httplib'), dependency('nlohmann_json'),
+    dependency('re2')])
 client = declare_dependency(link_with: client_lib, dependencies: [protocol, asio])

@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <optional>
 
+#include "client/settings/text_file.h"
+
 namespace fencepost::client {
 
 namespace {
@@ -30,22 +32,6 @@ bool is_continued(std::string_view line) {
   const std::size_t last = line.find_last_not_of('\\');
   const std::size_t count = line.size() - (last == std::string_view::npos ? 0 : last + 1);
   return count % 2 == 1;
-}
-
-void append_utf8(std::string& out, std::uint32_t code) {
-  const auto put = [&out](std::uint32_t byte) { out += static_cast<char>(byte); };
-  if (code < 0x80) return put(code);
-  if (code < 0x800) {
-    put(0xc0 | code >> 6);
-  } else if (code < 0x10000) {
-    put(0xe0 | code >> 12);
-    put(0x80 | (code >> 6 & 0x3f));
-  } else {
-    put(0xf0 | code >> 18);
-    put(0x80 | (code >> 12 & 0x3f));
-    put(0x80 | (code >> 6 & 0x3f));
-  }
-  put(0x80 | (code & 0x3f));
 }
 
 // Takes the four digits behind '\u' off the text; nothing when they are none.
@@ -102,6 +88,10 @@ std::size_t end_of_name(std::string_view line) {
 }  // namespace
 
 Result<std::vector<Property>> parse_properties(std::string_view text) {
+  const std::string decoded = decode_text(text);
+  text = decoded;
+  if (text.find('\0') != std::string_view::npos)
+    return invalid_argument("the content is binary, not text in UTF-8, UTF-16 or Latin-1");
   std::vector<Property> properties;
   for (int line_number = 0; !text.empty();) {
     std::string_view part = without_indent(take_line(text, line_number));

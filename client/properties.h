@@ -19,7 +19,7 @@ struct Property {
 // The properties in the order of the text. '#' and '!' begin comments; an odd number of '\' at the
 // end continues a line, though not a comment; '\n', '\t', '\u00e9' and the like are escapes, and
 // before any other character '\' only protects it. Error invalid_argument, with the line, for a
-// '\u' that is no character.
+// '\u' that is no character. Encodings and line ends are those of decode_text().
 Result<std::vector<Property>> parse_properties(std::string_view text);
 
 }  // namespace fencepost::client

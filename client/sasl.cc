@@ -6,6 +6,7 @@
 #include <array>
 
 #include "client/connection.h"
+#include "client/settings/text_file.h"
 #include "protocol/base/text.h"
 #include "protocol/messages/sasl_authenticate.h"
 #include "protocol/messages/sasl_handshake.h"
@@ -21,6 +22,7 @@ namespace {
 constexpr int handshake_version = 1;  // 0 would send tokens without a request around them
 // A broker that asks for more wants to keep us busy.
 constexpr int iterations_max = 10'000'000;
+constexpr int sasl_rounds_max = 2;  // SCRAM needs two, and so does a rejected token
 
 std::string random_nonce() {
   std::array<std::uint8_t, 18> bytes{};
@@ -51,9 +53,27 @@ Task<void> shake_hands(Connection& connection, std::string mechanism) {
                     ErrorKind::cannot_connect);
 }
 
+// RFC 7628, section 3.1.
+Result<SharedBytes> first_bearer_message(const SaslOptions& options) {
+  if (options.token.empty()) return invalid_argument("OAUTHBEARER needs a token");
+  std::string message = "n,,\1auth=Bearer " + options.token + "\1";
+  for (const auto& [name, value] : options.extensions)
+    message.append(name).append("=").append(value).append("\1");
+  return SharedBytes::copy_of(message + "\1");
+}
+
+std::string rejected_credentials(const SaslOptions& options, const std::string& reason) {
+  if (options.mechanism == "OAUTHBEARER")
+    return "the token is refused: " + quoted_value(reason) +
+           "; check its issuer, audience and scope";
+  return "user '" + options.username + "' is refused: " + reason +
+         "; check sasl.username and sasl.password";
+}
+
 }  // namespace
 
 Result<SharedBytes> SaslClient::start() {
+  if (options_.mechanism == "OAUTHBEARER") return first_bearer_message(options_);
   if (options_.mechanism == "PLAIN") {
     std::string token;
     token.append(1, '\0').append(options_.username).append(1, '\0').append(options_.password);
@@ -61,14 +81,20 @@ Result<SharedBytes> SaslClient::start() {
   }
   scram_ = protocol::sasl::find_scram_mechanism(options_.mechanism);
   if (!scram_)
-    return invalid_argument("the SASL mechanism '" + options_.mechanism +
-                            "' is not known; it can be PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512");
+    return invalid_argument(
+        "the SASL mechanism '" + options_.mechanism +
+        "' is not known; it can be PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER");
   first_ = protocol::sasl::make_client_first(
       options_.username, options_.nonce.empty() ? random_nonce() : options_.nonce);
+  for (const auto& [name, value] : options_.extensions)
+    first_.bare.append(",").append(name).append("=").append(value);
   return SharedBytes::copy_of(to_text(first_));
 }
 
 Result<std::optional<SharedBytes>> SaslClient::take(ByteView challenge) {
+  // The challenge reports an error. The broker fails the exchange once it is acknowledged.
+  if (options_.mechanism == "OAUTHBEARER" && !challenge.empty())
+    return std::optional(SharedBytes::copy_of(std::string_view("\1")));
   if (!scram_) return std::optional<SharedBytes>();
   return expected_signature_.empty() ? take_server_first(as_text(challenge))
                                      : take_server_final(as_text(challenge));
@@ -126,16 +152,17 @@ Task<Duration> authenticate(Connection& connection, SaslOptions options) {
   if (!agreed) co_return agreed.error();
   std::optional<SharedBytes> token = first.value();
   std::int64_t lifetime_ms = 0;
-  while (token.has_value()) {
+  for (int round = 0; token.has_value(); ++round) {
+    if (round == sasl_rounds_max)
+      co_return refusal(connection, "the broker sends too many challenges");
     protocol::SaslAuthenticateRequest request;
     request.auth_bytes = *token;
     Result<protocol::SaslAuthenticateResponse> response =
         co_await connection.call(std::move(request));
     if (!response) co_return refusal(connection, response.error().text, ErrorKind::cannot_connect);
     if (response->error_code != ErrorCode::none)
-      co_return refusal(connection, "user '" + options.username +
-                                        "' is refused: " + response->error_message.value_or("") +
-                                        "; check sasl.username and sasl.password");
+      co_return refusal(connection,
+                        rejected_credentials(options, response->error_message.value_or("")));
     lifetime_ms = response->session_lifetime_ms;
     Result<std::optional<SharedBytes>> next = client.take(response->auth_bytes.view());
     if (!next) co_return refusal(connection, next.error().text);

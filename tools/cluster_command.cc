@@ -4,6 +4,7 @@
 #include <asio/steady_timer.hpp>
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
 
 #include "protocol/base/terminal_text.h"
 #include "protocol/base/text.h"
@@ -30,8 +31,18 @@ Error wrong_input(const Error& error) {
   return error.kind == ErrorKind::io ? invalid_argument(error.text) : error;
 }
 
+// Kafka's scripts take the name of a JAAS file from KAFKA_OPTS.
+Result<void> add_jaas_file(client::Configuration& configuration) {
+  const char* java_options = std::getenv("KAFKA_OPTS");
+  for (const std::string& option : split_at(java_options == nullptr ? "" : java_options, ' '))
+    if (option.starts_with("-Djava.security.auth.login.config="))
+      if (Result<void> set = configuration.set(option.substr(2)); !set) return set;
+  return {};
+}
+
 Result<client::Configuration> configuration_of(const ClusterOptions& options) {
   client::Configuration configuration;
+  if (Result<void> added = add_jaas_file(configuration); !added) return added.error();
   if (!options.property_file.empty())
     if (Result<void> read = configuration.read_file(options.property_file); !read)
       return wrong_input(read.error());
@@ -43,7 +54,8 @@ Result<client::Configuration> configuration_of(const ClusterOptions& options) {
 Result<std::vector<client::Address>> bootstrap_of(const ClusterOptions& options,
                                                   const client::Configuration& configuration) {
   if (!options.bootstrap.empty()) return client::parse_bootstrap_servers(options.bootstrap);
-  if (!configuration.bootstrap().empty()) return configuration.bootstrap();
+  Result<std::vector<client::Address>> addresses = configuration.bootstrap_servers();
+  if (!addresses || !addresses->empty()) return addresses;
   return invalid_argument("--bootstrap is required, or bootstrap.servers in --command-config");
 }
 

@@ -128,9 +128,6 @@ TEST_CASE("A JAAS line is taken apart at its options, not where their names stan
   CHECK(user("password=\"username=bob;\" username=alice;") == "alice/username=bob;");
   CHECK(user("metadata.username=\"bob\" username=alice password=a==") == "alice/a==");
   CHECK(user("; = ;;").empty());
-  CHECK(problem("sasl.jaas.config=a.b.ScramLoginModule required username=\"id\" "
-                "password=\"hmac\" tokenauth=\"true\";") ==
-        "sasl.jaas.config: a delegation token (tokenauth) cannot be used");
 }
 
 TEST_CASE("Without SASL nobody is named, whatever else is set", "[client]") {
@@ -142,8 +139,7 @@ TEST_CASE("Without SASL nobody is named, whatever else is set", "[client]") {
 TEST_CASE("A mistake names the nearest known setting, or what would be right", "[client]") {
   CHECK(problem("sasl.usrname=a").find("did you mean sasl.username") != std::string::npos);
   CHECK(problem("security.protocol=TLS").find("SASL_SSL, not 'TLS'") != std::string::npos);
-  CHECK(problem("sasl.mechanism=GSSAPI").find("SCRAM-SHA-512") != std::string::npos);
-  CHECK(problem("ssl.truststore.type=JKS").find("PEM") != std::string::npos);
+  CHECK(problem("sasl.mechanism=SCRAM").find("SCRAM-SHA-512") != std::string::npos);
   CHECK(problem("request.timeout.ms=0").find("positive") != std::string::npos);
   CHECK(problem("bootstrap.servers=a:port").find("HOST:PORT") != std::string::npos);
   CHECK(problem("nothing").find("name=value") != std::string::npos);
@@ -193,8 +189,8 @@ TEST_CASE("Certificates that are not in PEM form are refused by their key and fi
   REQUIRE(configuration.set("security.protocol=SSL").ok());
   REQUIRE(configuration.set("ssl.truststore.location=/dev/null").ok());
   CHECK(configuration.tls().error().text ==
-        "ssl.truststore.location: the file '/dev/null' is not in PEM form; convert Java's key "
-        "stores (JKS, PKCS#12) with keytool and openssl");
+        "ssl.truststore.location: the file '/dev/null' is not in PEM form, and not JKS, PKCS12 or "
+        "DER");
   REQUIRE(configuration.set("ssl.ca.pem=secret").ok());
   const std::string text = configuration.tls().error().text;
   CHECK(text.find("ssl.ca.pem is not in PEM form") == 0);

@@ -18,5 +18,7 @@ test('client', executable('client_test', files(
   'transactional_producer_test.cc',
   'transactional_session_test.cc',
   'visible_records_test.cc',
+  'settings_test.cc',
+  'token_source_test.cc',
 ), override_options: unoptimised, link_with: [test_main, client_world],
   dependencies: [client, minibroker, certificates, simulated_cluster, catch2]))

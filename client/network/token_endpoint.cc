@@ -1,0 +1,152 @@
+#include "client/network/token_endpoint.h"
+
+#include <httplib.h>
+
+#include <algorithm>
+#include <condition_variable>
+#include <future>
+#include <memory>
+#include <mutex>
+#include <nlohmann/json.hpp>
+
+#include "client/address.h"
+#include "client/settings/text_file.h"
+#include "protocol/base/text.h"
+#include "protocol/tls/context.h"
+
+namespace fencepost::client {
+
+namespace {
+
+constexpr int token_attempts_max = 3;
+constexpr Duration token_retry_backoff = milliseconds(100);
+
+struct HttpTarget {
+  bool uses_tls = false;
+  Address address;
+  std::string path;
+};
+
+std::optional<HttpTarget> parse_http_url(std::string_view url) {
+  const bool uses_tls = lower_case(url).starts_with("https://");
+  if (!uses_tls && !lower_case(url).starts_with("http://")) return std::nullopt;
+  if (std::ranges::any_of(url, [](char it) { return it <= ' ' || it > '~'; })) return std::nullopt;
+  url = url.substr(0, url.find('#')).substr(url.find("//") + 2);
+  std::string authority(url.substr(0, url.find_first_of("/?")));
+  std::string path(url.substr(authority.size()));
+  if (authority.ends_with(']') || authority.find(':') == std::string::npos)
+    authority += uses_tls ? ":443" : ":80";
+  const Result<std::vector<Address>> address = parse_addresses(authority);
+  if (!address || authority.find_first_of("@,") != std::string::npos) return std::nullopt;
+  return HttpTarget{uses_tls, address->front(), path.starts_with('/') ? path : "/" + path};
+}
+
+Result<std::unique_ptr<httplib::ClientImpl>> make_http_client(const TokenEndpoint& endpoint,
+                                                              const HttpTarget& target) {
+  const std::string& host = target.address.host;
+  if (!target.uses_tls) return std::make_unique<httplib::ClientImpl>(host, target.address.port);
+  auto http = std::make_unique<httplib::SSLClient>(host, target.address.port);
+  // OpenSSL verifies the chain and the host name during the handshake. httplib's own check would
+  // replace that, and add the system's authorities to the configured ones.
+  http->enable_server_certificate_verification(false);
+  const Result<void> configured = protocol::tls::configure(
+      http->ssl_context(), protocol::tls::Context::Side::client, endpoint.tls);
+  if (!configured) return configured.error();
+  X509_VERIFY_PARAM* checks = SSL_CTX_get0_param(http->ssl_context());
+  if (endpoint.verifies_host && X509_VERIFY_PARAM_set1_ip_asc(checks, host.c_str()) != 1)
+    X509_VERIFY_PARAM_set1_host(checks, host.data(), host.size());
+  return std::unique_ptr<httplib::ClientImpl>(std::move(http));
+}
+
+httplib::Request make_token_post(const TokenEndpoint& endpoint, const HttpTarget& target) {
+  using httplib::detail::encode_query_param;
+  const auto credential = [&endpoint](const std::string& text) {
+    return endpoint.encodes_credentials ? encode_query_param(text) : text;
+  };
+  httplib::Request post;
+  post.method = "POST";
+  post.path = target.path;
+  post.headers = {
+      {"Accept", "application/json"},
+      {"Content-Type", "application/x-www-form-urlencoded"},
+      {"Authorization", "Basic " + to_base64(as_bytes(credential(endpoint.client_id) + ":" +
+                                                      credential(endpoint.client_secret)))}};
+  post.body = "grant_type=client_credentials";
+  if (!endpoint.scope.empty()) post.body += "&scope=" + encode_query_param(endpoint.scope);
+  if (!endpoint.audience.empty()) post.body += "&audience=" + encode_query_param(endpoint.audience);
+  return post;
+}
+
+Error http_status_error(const std::string& name, int status, const std::string& body,
+                        const std::string& secret) {
+  std::string text = name + " responded with HTTP " + std::to_string(status);
+  const nlohmann::json response = nlohmann::json::parse(body, nullptr, false);
+  for (const char* key : {"error", "error_description"}) {
+    const auto field = response.find(key);
+    if (field == response.end() || !field->is_string()) continue;
+    const auto value = field->get<std::string>();
+    if (value.find(secret) == std::string::npos) text += " " + quoted_value(value);
+  }
+  if (status >= 500 || status == 408 || status == 429) return {ErrorKind::cannot_connect, text};
+  return {ErrorKind::refused, text + "; check the URL, client id, secret and scope"};
+}
+
+Result<BearerToken> request_token(const TokenEndpoint& endpoint, const HttpTarget& target,
+                                  const TokenRequest& request) {
+  const std::string name = "the token endpoint " + to_string(target.address);
+  const auto made = make_http_client(endpoint, target);
+  if (!made) return Error{ErrorKind::refused, name + ": " + made.error().text};
+  httplib::ClientImpl& http = **made;
+  http.set_url_encode(false);
+  http.set_connection_timeout(std::min(endpoint.connect_timeout, request.timeout));
+  http.set_read_timeout(std::min(endpoint.read_timeout, request.timeout));
+  std::string body;
+  httplib::Request post = make_token_post(endpoint, target);
+  post.content_receiver = [&body](const char* data, std::size_t size, std::uint64_t,
+                                  std::uint64_t) {
+    return body.append(data, size).size() <= token_bytes_max;
+  };
+  // stop() blocks while httplib connects, so it must not run on the thread that requests the stop.
+  std::future<void> stopping;
+  const std::stop_callback on_stop(
+      request.stop, [&] { stopping = std::async(std::launch::async, [&http] { http.stop(); }); });
+  const httplib::Result response = http.send(post);
+  if (body.size() > token_bytes_max || (response && response->status / 100 == 2))
+    return parse_token(body, request.now, "the response of " + name);
+  if (response) return http_status_error(name, response->status, body, endpoint.client_secret);
+  if (response.error() == httplib::Error::SSLConnection)
+    return Error{
+        ErrorKind::cannot_connect,
+        "the TLS handshake with " + name + " failed; check its host name and https.ca.location"};
+  const bool is_connected = response.error() == httplib::Error::Read;
+  return Error{ErrorKind::cannot_connect,
+               (is_connected ? "no response from " : "cannot connect to ") + name};
+}
+
+// Returns false if a stop was requested.
+bool pause_unless_stopped(Duration duration, const std::stop_token& stop) {
+  std::mutex mutex;
+  std::unique_lock lock(mutex);
+  std::condition_variable_any().wait_for(lock, stop, duration, [] { return false; });
+  return !stop.stop_requested();
+}
+
+}  // namespace
+
+Result<TokenFetch> token_from_endpoint(TokenEndpoint endpoint) {
+  std::optional<HttpTarget> target = parse_http_url(endpoint.url);
+  if (!target)
+    return invalid_argument(
+        "sasl.oauthbearer.token.endpoint.url has to be http[s]://HOST[:PORT]/PATH or file:PATH");
+  return TokenFetch(
+      [endpoint = std::move(endpoint), target = std::move(*target)](const TokenRequest& request) {
+        for (int attempt = 1;; ++attempt) {
+          Result<BearerToken> token = request_token(endpoint, target, request);
+          if (token.ok() || !is_retriable(token.error()) || attempt == token_attempts_max ||
+              !pause_unless_stopped(attempt * token_retry_backoff, request.stop))
+            return token;
+        }
+      });
+}
+
+}  // namespace fencepost::client

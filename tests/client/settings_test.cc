@@ -1,0 +1,96 @@
+// Encodings, JAAS, providers and the table of keys. tests/interop/client_files.py covers the
+// stores.
+#include "client/configuration.h"
+#include "client/settings/jaas.h"
+#include "client/settings/text_file.h"
+#include "client/transactional_producer.h"
+
+#include "tests/catch.h"
+
+using namespace fencepost;
+using namespace fencepost::client;
+
+namespace {
+
+Configuration configured_by(std::string_view text) {
+  Configuration configuration;
+  REQUIRE(configuration.read_properties(text).ok());
+  return configuration;
+}
+
+}  // namespace
+
+TEST_CASE("Text is decoded from every encoding and line end that editors save", "[settings]") {
+  using namespace std::string_view_literals;
+  CHECK(decode_text("\xef\xbb\xbfx\ry\r\nz\r\r\n") == "x\ny\nz\n");
+  CHECK(decode_text("gr\xfcn\ngrün") == "grün\ngrün");
+  CHECK(decode_text("\xff\xfex\0\x3d\xd8\x00\xde"sv) == "x\U0001f600");
+  CHECK(decode_text("\xfe\xff\0x\0\r\0\n"sv) == "x\n");
+  CHECK(decode_text("x\0y\0"sv) == "xy");
+  CHECK_FALSE(Configuration().read_properties("\xfe\xed\xfe\xed\0\0\0\2"sv).ok());
+}
+
+TEST_CASE("JAAS has Java's comments and escapes", "[settings]") {
+  const JaasEntry entry =
+      parse_jaas("M required /* a=1 */ b=\"\\t\\101\\\\//\" // c=2\n d=http://x;").value();
+  CHECK(entry.login_module == "M");
+  CHECK(entry.options == std::map<std::string, std::string>{{"b", "\tA\\//"}, {"d", "http://x"}});
+  CHECK(parse_jaas("M required password=\"secret;").error().text ==
+        "a quoted value has no closing quote");
+  CHECK(parse_jaas_file("Client { M required a=1; }; KafkaClient{M required a=2;};")->option("a") ==
+        "2");
+  CHECK(parse_jaas_file("Client { M required; };").error().text ==
+        "there is no KafkaClient section");
+}
+
+TEST_CASE("A wrong value stops only what uses it, and names its line", "[settings]") {
+  const Configuration configuration = configured_by(
+      "sasl.mechanism=GSSAPI\nbatch.size=many\nbootstrap.servers=a:b\nssl.key.password=${env:X}");
+  CHECK(configuration.connection().ok());
+  CHECK(configuration.tls().ok());
+  CHECK(configured_by("client.id=${env:HOST}").connection()->client_id == "${env:HOST}");
+  CHECK(configuration.producer().error().text ==
+        "line 2: batch.size has to be a number of bytes, not 'many'");
+  CHECK(configuration.bootstrap_servers().error().text.starts_with("line 3: 'a:b'"));
+}
+
+TEST_CASE("A file may hold near misses that Kafka's tools ignore", "[settings]") {
+  CHECK(configured_by("ssl.enabled.protocol=TLSv1\ndb.client.id=a").connection()->client_id ==
+        "fencepost");
+}
+
+TEST_CASE("A wrong or empty security protocol never falls back to plaintext", "[settings]") {
+  for (const std::string value : {"", "TLS", "${PROTOCOL}"}) {
+    CHECK_FALSE(configured_by("security.protocol=" + value).tls().ok());
+    CHECK_FALSE(configured_by("security.protocol=" + value).connection().ok());
+  }
+}
+
+TEST_CASE("A producer accepts the extreme values of Kafka's clients", "[settings]") {
+  const auto producer =
+      configured_by("batch.size=0\nbuffer.memory=4294967296\nmessage.timeout.ms=0").producer();
+  CHECK(producer->pipeline.batch_bytes_max == 1);
+  CHECK(producer->buffered_bytes_max == 4294967296);
+  CHECK(producer->pipeline.delivery_timeout > std::chrono::days(24));
+}
+
+TEST_CASE("A provider may be declared after the setting that uses it", "[settings]") {
+  REQUIRE(setenv("FENCEPOST_TEST_HOST", "broker", 1) == 0);
+  Configuration configuration;
+  for (const char* setting :
+       {"bootstrap.servers=${e:FENCEPOST_TEST_HOST}:1", "client.id=${a}${b:c}${",
+        "config.providers=f, e", "config.providers.e.class=a.EnvVarConfigProvider"})
+    REQUIRE(configuration.set(setting).ok());
+  CHECK(configuration.bootstrap() == std::vector<Address>{{"broker", 1}});
+  CHECK(configuration.connection()->client_id == "${a}${b:c}${");
+  REQUIRE(configuration.set("config.providers.e.param.allowlist.pattern=KAFKA_.*").ok());
+  CHECK(configuration.bootstrap_servers().error().text.ends_with("match allowlist.pattern"));
+}
+
+TEST_CASE("Settings of Kafka's clients are accepted one by one, and invented ones are not",
+          "[settings]") {
+  for (const char* name : {"acks", "linger.ms", "ssl.protocol", "sasl.kerberos.kinit.cmd"})
+    CHECK(Configuration().set(name, "1").ok());
+  for (const char* name : {"", "sasl.user", "session.timeout", "colour"})
+    CHECK_FALSE(Configuration().set(name, "1").ok());
+}
