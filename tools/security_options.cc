@@ -2,7 +2,9 @@
 
 #include <openssl/rand.h>
 
-#include "tools/wire/read_input.h"
+#include "client/settings/text_file.h"
+#include "protocol/base/text.h"
+#include "tools/complain.h"
 
 namespace fencepost::tools {
 
@@ -11,11 +13,11 @@ namespace {
 using minibroker::server::ListenerSettings;
 using protocol::tls::ClientAuth;
 
-Result<void> read_into(const std::string& path, std::string& text) {
+Result<void> read_into(std::string_view option, const std::string& path, std::string& text) {
   if (path.empty()) return {};
-  Result<std::string> read = wire::read_file(path);
+  Result<std::string> read = client::read_setting_file(path, option);
   if (!read.ok()) return invalid_argument(read.error().text);  // the command line names it
-  text = std::move(*read);
+  text = client::decode_text(*read);
   return {};
 }
 
@@ -26,7 +28,16 @@ ClientAuth client_auth_named(const std::string& name) {
 
 Result<void> add_users(const SecurityOptions& options, minibroker::security::SaslSettings& sasl) {
   std::string file;
-  if (Result<void> read = read_into(options.users_file, file); !read.ok()) return read;
+  if (Result<void> read = read_into("--users", options.users_file, file); !read.ok()) return read;
+  // Indentation is dropped. Blanks at the end of a line belong to the password.
+  std::vector<std::string> lines = split_at(file, '\n');
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const std::string& line = lines[i].erase(0, lines[i].find_first_not_of(" \t"));
+    if (!line.starts_with('#') && (line.ends_with(' ') || line.ends_with('\t')))
+      complain("fencepost serve: {}, line {}: the trailing blanks are part of the password\n",
+               options.users_file, i + 1);
+  }
+  file = join(lines, "\n");
   if (Result<void> added = minibroker::security::add_users(sasl.users, file); !added.ok())
     return invalid_argument(options.users_file + ", " + added.error().text);
   for (const std::string& text : options.users) {
@@ -45,10 +56,11 @@ Result<void> read_certificates(const SecurityOptions& options,
   // Without a file of its own the key is beside the certificate, as in Kafka's PEM key store.
   const std::string& key_file =
       options.key_file.empty() ? options.certificate_file : options.key_file;
-  Result<void> read = read_into(options.certificate_file, tls.certificate_chain);
-  if (read.ok()) read = read_into(key_file, tls.private_key);
-  if (read.ok()) read = read_into(options.key_password_file, tls.key_password);
-  if (read.ok()) read = read_into(options.authorities_file, tls.authorities);
+  Result<void> read = read_into("--certificate", options.certificate_file, tls.certificate_chain);
+  if (read.ok()) read = read_into("--key", key_file, tls.private_key);
+  if (read.ok())
+    read = read_into("--key-password-file", options.key_password_file, tls.key_password);
+  if (read.ok()) read = read_into("--client-ca", options.authorities_file, tls.authorities);
   if (!read.ok()) return read;
   while (tls.key_password.ends_with('\n')) tls.key_password.pop_back();
   server.tls = std::move(tls);

@@ -6,6 +6,8 @@
 #include <algorithm>
 
 #include "minibroker/server/control/state_json.h"
+#include "protocol/base/terminal_text.h"
+#include "protocol/base/text.h"
 
 namespace fencepost::scenario {
 
@@ -119,11 +121,20 @@ void Report::show(Style style, const std::string& text) {
       break;
   }
   const bool is_coloured = has_colours_ && *colour != '\0';
-  write_(is_coloured ? colour + text + "\x1b[0m\n" : text + "\n");
+  // Names and values may come from a real cluster. Notes may have several lines.
+  std::vector<std::string> lines = split_at(text, '\n');
+  std::ranges::transform(lines, lines.begin(), escape_controls);
+  const std::string shown = join(lines, "\n");
+  write_(is_coloured ? colour + shown + "\x1b[0m\n" : shown + "\n");
 }
 
 void Report::show_replay() {
   show(Style::bad, fmt::format("{}replay    {}", indent, replay_));
+}
+
+void Report::fail_variant(const std::string& cause) {
+  variant_ok_ = false;
+  if (first_failure_.empty()) first_failure_ = "  " + escape_controls(cause);
 }
 
 void Report::object(const Json& json) {
@@ -187,7 +198,9 @@ void Report::outcome_lines(const StepReport& step) {
 }
 
 void Report::step(const StepReport& step) {
-  if (step.mismatch) variant_ok_ = false;
+  if (step.mismatch)
+    fail_variant(fmt::format("step {}: expected {}, actual {}", step.number,
+                             step.mismatch->expected, step.mismatch->actual));
   if (!step.step->note.empty()) line(Style::plain, fmt::format("{}# {}", indent, step.step->note));
   if (step.step->verb->name == "note") {
     line(Style::plain,
@@ -244,12 +257,12 @@ Json Report::json_of(const StepReport& step) const {
 }
 
 void Report::property(const PropertyReport& property) {
-  if (!property.ok()) variant_ok_ = false;
   std::string text = "holds";
   if (!property.is_checked) text = "not checked: it needs the simulated cluster";
   if (property.broken) text = "broken: " + *property.broken;
   if (property.was_expected_broken && property.ok()) text += " (as this scenario is there to show)";
   if (property.was_expected_broken && !property.ok()) text += ", but was expected to be broken";
+  if (!property.ok()) fail_variant("property " + property.name + ": " + text);
   line(property.ok() ? Style::good : Style::bad,
        fmt::format("     property  {}: {}", property.name, text));
   if (!property.ok()) show_replay();
@@ -263,7 +276,7 @@ void Report::property(const PropertyReport& property) {
 }
 
 void Report::failure(const std::string& text) {
-  variant_ok_ = false;
+  fail_variant(text);
   line(Style::bad, fmt::format("     FAILED    {}", text));
   show_replay();
   if (has_objects())
@@ -290,8 +303,9 @@ void Report::end(std::uint64_t cluster_digest, Duration virtual_time) {
 void Report::end_scenario(const Scenario& scenario) {
   ++scenarios_;
   if (mode_ == ReportMode::quiet)
-    write_(fmt::format("{}  {}  {} variant{}\n", scenario_ok_ ? "green" : "RED  ", scenario.file,
-                       scenario_variants_, scenario_variants_ == 1 ? "" : "s"));
+    write_(fmt::format("{}  {}  {} variant{}{}\n", scenario_ok_ ? "green" : "RED  ", scenario.file,
+                       scenario_variants_, scenario_variants_ == 1 ? "" : "s", first_failure_));
+  first_failure_.clear();
   scenario_ok_ = true;
   scenario_variants_ = 0;
 }

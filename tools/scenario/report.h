@@ -72,6 +72,7 @@ class Report {
   // A line that the digest leaves out: where the file is must not count.
   void show(Style style, const std::string& text);
   void show_replay();
+  void fail_variant(const std::string& cause);
   bool has_objects() const { return mode_ == ReportMode::json || record_; }
   void object(const nlohmann::ordered_json& json);
   void exchange_lines(const std::vector<Exchange>& exchanges);
@@ -84,6 +85,7 @@ class Report {
   Digest digest_;
   ClusterState cluster_;  // before the step
   std::string file_, variant_, replay_;
+  std::string first_failure_;  // of this scenario, for its line in quiet mode
   bool variant_ok_ = true;
   bool scenario_ok_ = true;
   int scenarios_ = 0;
