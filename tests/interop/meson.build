@@ -23,6 +23,8 @@ endforeach
 
 test('security', find_program('security.py'), args: [fencepost],
   suite: 'interop', env: interop_environment, timeout: 240, priority: 1)
+test('client_files', find_program('client_files.py'), args: [fencepost],
+  suite: 'interop', env: interop_environment, timeout: 240)
 
 foreach client : ['kcat', 'java_transaction']
   test(client, interop_run, args: [fencepost, '--', files(client)],

@@ -1,0 +1,1 @@
+"""The cases and servers of client_files.py."""
