@@ -254,7 +254,8 @@ void BrokerFiles::remove(const TopicPartition& partition, const Uuid& topic_id) 
 // A recovery that trusted what is about to be cut off, or did not know that the log begins later,
 // would take the files for damaged.
 void BrokerFiles::note_moves(const TopicPartition& partition, const PartitionLog& log) {
-  log_start_.set(partition, log.log_start_offset());
+  log_start_.set(partition,
+                 std::max(offset_of(log_start_.offsets, partition), log.log_start_offset()));
   const LogChanges& changes = log.changes();
   const std::int64_t kept =
       std::min(changes.truncated_to.value_or(log.log_end_offset()), log.log_end_offset());
@@ -287,7 +288,10 @@ void BrokerFiles::write(Replicas& replicas) {
       kept_.emplace(partition, Kept{replica->topic_id,
                                     LogFiles::create(to_string(partition), replica->topic_id,
                                                      replica->log, *storage_)});
+    // A log start that moved back is recorded only now that a segment begins there.
+    log_start_.set(partition, replica->log.log_start_offset());
   }
+  write_changed_checkpoints();
 }
 
 bool BrokerFiles::has_deleted_topic(const MetadataImage& image) const {

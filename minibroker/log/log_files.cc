@@ -49,7 +49,9 @@ LogFiles LogFiles::open(std::string folder, Opened opened, PartitionLog& log) {
 void LogFiles::write(PartitionLog& log, Storage& storage) {
   const LogChanges changes = log.take_changes();
   const std::int64_t kept = std::min(changes.truncated_to.value_or(end_offset_), end_offset_);
-  if (std::min(kept, log.log_end_offset()) < end_offset_)
+  // An empty log may have skipped to a later offset, and its segment must not stay behind.
+  const bool is_reset = changes.truncated_to && end_offset_ == 0;
+  if (is_reset || std::min(kept, log.log_end_offset()) < end_offset_)
     truncate(std::min(kept, log.log_end_offset()), log, storage);
   if (changes.cleaned_to) replace_cleaned(*changes.cleaned_to, log, storage);
   for (const auto& [offset, producers] : changes.rolled) write_snapshot(offset, producers, storage);
@@ -134,14 +136,21 @@ void LogFiles::write_epochs(const PartitionLog& log, Storage& storage) {
 
 // The segment that is cut is read again: what has been dropped is not in memory any more.
 void LogFiles::truncate(std::int64_t offset, const PartitionLog& log, Storage& storage) {
-  while (!base_offsets_.empty() && base_offsets_.back() >= offset) {
+  while (base_offsets_.size() > 1 && base_offsets_.back() >= offset) {
     remove_segment(base_offsets_.back(), storage);
     base_offsets_.pop_back();
   }
   end_offset_ = aborted_end_offset_ = offset;
-  if (base_offsets_.empty()) {
+  if (base_offsets_.back() >= offset) {
     const auto& segments = log.segments().all();
     end_offset_ = segments.empty() ? log.log_end_offset() : segments.front().base_offset;
+    // The last segment is emptied and renamed: recovery refuses a log without any segment.
+    const std::int64_t old = base_offsets_.back();
+    base_offsets_.clear();
+    storage.truncate(path(old, ".log"), 0);
+    for (const char* suffix : {".index", ".timeindex", ".txnindex", ".snapshot"})
+      storage.remove(path(old, suffix));
+    if (old != end_offset_) storage.rename(path(old, ".log"), path(end_offset_, ".log"));
     return begin_segment(end_offset_, storage);
   }
   const std::int64_t base_offset = base_offsets_.back();
