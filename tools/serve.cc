@@ -49,6 +49,7 @@ struct ServeOptions {
   SecurityOptions security;
   std::uint64_t seed = 1;
   std::string control;
+  std::string control_token;
   bool has_page = false;
   std::string clock = "real";
   std::string data_directory;
@@ -210,6 +211,7 @@ int serve(const ServeOptions& options) {
   if (Result<void> secured = apply(options.security, *cluster, settings); !secured.ok())
     return report(secured.error());
   if (Result<void> set = set_addresses(options, settings); !set.ok()) return report(set.error());
+  settings.control_token = options.control_token;
   if (options.has_page) settings.control_page = page::live_page();
   settings.has_manual_clock = options.clock == "manual";
   if (settings.has_manual_clock && !settings.control_port)
@@ -225,59 +227,78 @@ int serve(const ServeOptions& options) {
   return ended.ok() ? exit_held : report(ended.error());
 }
 
+// An empty token, as from an unset shell variable, must not turn the protection off.
+std::string token_problem(const std::string& token) {
+  // The HTTP library percent-decodes header values.
+  const auto is_allowed = [](char it) { return it > ' ' && it <= '~' && it != '%'; };
+  if (!token.empty() && std::ranges::all_of(token, is_allowed)) return {};
+  return "the token must be one or more printable ASCII characters, without spaces or %";
+}
+
+void add_control_options(CLI::App& command, ServeOptions& options) {
+  command.add_option(
+      "--control", options.control,
+      "Serve the HTTP control API at PORT on 127.0.0.1, or at HOST:PORT; port 0 picks a free port");
+  command
+      .add_option("--control-token", options.control_token,
+                  "Require this bearer token for the control API. The environment variable keeps "
+                  "it out of process lists")
+      ->check(token_problem)
+      ->envname("FENCEPOST_CONTROL_TOKEN");
+  command.add_flag("--ui", options.has_page,
+                   "Serve a live web page of logs, transactions and groups at the control address "
+                   "(a free port without --control)");
+  command.add_option("--clock", options.clock, "With manual, only the control API advances time")
+      ->check(CLI::IsMember({"real", "manual"}))
+      ->capture_default_str();
+}
+
 }  // namespace
 
 void add_serve(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<ServeOptions>();
-  CLI::App* command = app.add_subcommand("serve", "Run a cluster for any Kafka client over TCP");
+  CLI::App* command = app.add_subcommand("serve", "Run a test cluster for any Kafka client");
   command
-      ->add_option("--port", options->port,
-                   "Port of the first broker, the others follow; 0 takes free ones")
+      ->add_option(
+          "--port", options->port,
+          "Port of the first broker; further brokers use the next ports; 0 picks free ports")
       ->capture_default_str();
   command->add_option("--host", options->host, "Address to listen on")->capture_default_str();
   command->add_option("--advertised-host", options->advertised_host,
-                      "NAME or NAME:PORT that clients are told to connect to, where that is not "
-                      "--host and --port; the ports of more brokers follow");
+                      "HOST or HOST:PORT to advertise to clients (default: --host and --port); "
+                      "further brokers use the next ports");
   command->add_option("--brokers", options->broker_count, "Number of brokers")
       ->check(CLI::Range(1, 100))
       ->capture_default_str();
-  command->add_option("--as-version", options->as_version, "Kafka version to behave as")
+  command->add_option("--as-version", options->as_version, "Kafka release to emulate")
       ->capture_default_str();
-  command->add_option("--feature", options->features, "Feature level, as transaction.version=0")
+  command
+      ->add_option("--feature", options->features, "Feature level, such as transaction.version=0")
       ->allow_extra_args(false);
-  command->add_option("-c,--config", options->configuration, "Broker configuration, as key=value")
+  command->add_option("-c,--config", options->configuration, "Broker setting, as key=value")
       ->allow_extra_args(false);
   command->add_option("--topic", options->topics, "Topic to create: name[:partitions[:replicas]]")
       ->allow_extra_args(false);
   add_security_options(*command, options->security);
   command->get_option("--listener")->excludes("--port")->excludes("--host");
-  command->add_option(
-      "--data-dir", options->data_directory,
-      "Folder to keep the cluster in, broker-N for each broker (default: in memory only)");
+  command->add_option("--data-dir", options->data_directory,
+                      "Directory to store the cluster in, with a folder broker-N per broker "
+                      "(default: memory only)");
   command
       ->add_option("--fsync", options->fsync,
-                   "When an acknowledged record is on disk: always (before its answer), interval "
-                   "(within a second), never (when the system likes). The end of the process "
-                   "alone loses none in any of them")
+                   "When records are synced to disk: always (before the response), interval (every "
+                   "second), never (left to the system). Killing the process loses no acknowledged "
+                   "record in any mode")
       ->check(CLI::IsMember({"always", "interval", "never"}))
       ->needs("--data-dir")
       ->capture_default_str();
-  command->add_option("--seed", options->seed, "Seed of every random choice")
+  command->add_option("--seed", options->seed, "Seed for the cluster's random choices")
       ->check(CLI::NonNegativeNumber)
       ->capture_default_str();
-  command->add_option(
-      "--control", options->control,
-      "PORT of the control API (HTTP and JSON) on 127.0.0.1, or HOST:PORT; 0 takes a "
-      "free one");
-  command->add_flag("--ui", options->has_page,
-                    "Show logs, transactions and groups live in a browser, at the control API's "
-                    "address; on a free port without --control");
-  command->add_option("--clock", options->clock, "real, or manual: moved by the control API only")
-      ->check(CLI::IsMember({"real", "manual"}))
-      ->capture_default_str();
-  command->add_flag("--quiet", options->is_quiet, "Print nothing when ready");
+  add_control_options(*command, *options);
+  command->add_flag("--quiet", options->is_quiet, "Do not print the addresses at startup");
   command->add_flag("--debug", options->is_debug,
-                    "Print what happens in the cluster and why connections end, to stderr");
+                    "Log cluster events and the reasons for closed connections to stderr");
   command->callback([options, &exit_code] { exit_code = serve(*options); });
 }
 

@@ -21,12 +21,16 @@ std::string absolute(const std::string& path) {
 
 }  // namespace
 
-Result<DataDirectory> DataDirectory::open(const std::string& path, int broker_count) {
-  Result<std::shared_ptr<FileStorage>> storage = FileStorage::open(path);
+Result<DataDirectory> DataDirectory::open(const std::string& path, int broker_count,
+                                          std::shared_ptr<FileSystem> files) {
+  Result<std::shared_ptr<FileStorage>> storage = FileStorage::open(path, std::move(files));
   if (!storage) return storage.error();
   DataDirectory out{*storage, {}};
-  for (int id = 1; id <= broker_count; ++id)
+  for (int id = 1; id <= broker_count; ++id) {
+    if (Result<void> synced = (*storage)->sync_existing(folder_of(id)); !synced)
+      return synced.error();
     out.disks[id] = std::make_shared<StorageFolder>(*storage, folder_of(id));
+  }
   if ((*storage)->exists(folder_of(broker_count + 1)))
     return invalid_argument(path + " is that of more than " + std::to_string(broker_count) +
                             " brokers");

@@ -17,7 +17,8 @@ struct DataDirectory {
   Disks disks;
 
   // Errors: as FileStorage::open(); invalid_argument when it has folders of more brokers.
-  static Result<DataDirectory> open(const std::string& path, int broker_count);
+  static Result<DataDirectory> open(const std::string& path, int broker_count,
+                                    std::shared_ptr<FileSystem> files = posix_file_system());
 };
 
 // A cluster on that data directory, or in memory only when there is none. `notice` takes a line for

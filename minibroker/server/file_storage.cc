@@ -1,13 +1,5 @@
 #include "minibroker/server/file_storage.h"
 
-#include <fcntl.h>
-#include <sys/uio.h>
-#include <unistd.h>
-
-#include <algorithm>
-#include <cerrno>
-#include <climits>
-#include <cstring>
 #include <filesystem>
 #include <system_error>
 
@@ -17,47 +9,47 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr std::size_t open_files_max = 256;
 constexpr const char* lock_file = ".lock";
-
-Error io_error(const std::string& what, const std::string& path, const std::string& reason) {
-  return {ErrorKind::io, "cannot " + what + " " + path + ": " + reason, 0, {}};
-}
 
 std::string folder_of(const std::string& path) {
   const std::size_t slash = path.rfind('/');
   return slash == std::string::npos ? "" : path.substr(0, slash);
 }
 
-bool is_inside(const std::string& path, const std::string& folder) {
-  return path == folder || path.starts_with(folder + "/");
+// Removes `path` and everything below it from the set, and returns what it removed.
+std::vector<std::string> take_within(std::set<std::string>& paths, const std::string& path) {
+  std::vector<std::string> taken;
+  for (auto it = paths.lower_bound(path); it != paths.end() && it->starts_with(path);) {
+    const auto current = it++;
+    if (is_within(*current, path)) taken.push_back(std::move(paths.extract(current).value()));
+  }
+  return taken;
+}
+
+// Any of them may be new, also from a start that was killed. One that cannot be synced (it is
+// unreadable, or on a read-only mount) is no reason to refuse the directory.
+void sync_ancestors(FileSystem& files, const std::string& directory) {
+  std::error_code error;
+  for (fs::path path = fs::absolute(directory, error); path.has_relative_path();) {
+    path = path.parent_path();
+    (void)files.sync((path / "").string());
+  }
 }
 
 }  // namespace
 
 Result<std::shared_ptr<FileStorage>> FileStorage::open(const std::string& directory) {
-  std::error_code error;
-  fs::create_directories(directory, error);
-  if (error) return io_error("make", directory, error.message());
-  const std::string path = directory + "/" + lock_file;
-  const int lock = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
-  if (lock < 0) return io_error("open", path, std::strerror(errno));
-  struct flock whole {};
-  whole.l_type = F_WRLCK;
-  whole.l_whence = SEEK_SET;
-  if (::fcntl(lock, F_OFD_SETLK, &whole) != 0) {
-    const bool is_taken = errno == EAGAIN || errno == EACCES;
-    Error refusal = io_error("lock", path, std::strerror(errno));
-    ::close(lock);
-    if (!is_taken) return refusal;
-    return invalid_argument(directory + " is in use by another process");
-  }
-  return std::shared_ptr<FileStorage>(new FileStorage(directory, lock));
+  return open(directory, posix_file_system());
 }
 
-FileStorage::~FileStorage() {
-  for (const auto& [path, file] : open_) ::close(file);
-  ::close(lock_);
+Result<std::shared_ptr<FileStorage>> FileStorage::open(const std::string& directory,
+                                                       std::shared_ptr<FileSystem> files) {
+  if (Result<void> made = files->make_folders(directory); !made) return made.error();
+  const Result<bool> is_locked = files->lock(directory + "/" + lock_file);
+  if (!is_locked.ok()) return is_locked.error();
+  if (!*is_locked) return invalid_argument(directory + " is in use by another process");
+  sync_ancestors(*files, directory);
+  return std::shared_ptr<FileStorage>(new FileStorage(directory, std::move(files)));
 }
 
 // ---- the queue
@@ -86,207 +78,154 @@ void FileStorage::remove(const std::string& path) {
 }
 
 Result<void> FileStorage::flush() {
-  for (std::size_t i = 0; i < queue_.size() && !failure_; ++i) carry_out(queue_[i], false);
+  for (std::size_t i = 0; i < queue_.size() && !failure_; ++i)
+    if (Result<void> done = carry_out(queue_[i]); !done) failure_ = done.error();
   queue_.clear();
   if (failure_) return *failure_;
   return {};
 }
 
-Result<void> FileStorage::sync() {
-  for (std::size_t i = 0; i < queue_.size() && !failure_; ++i) carry_out(queue_[i], true);
-  queue_.clear();
-  for (const std::string& path : unsynced_) {
-    if (failure_) break;
-    sync_path(path);
-  }
-  if (failure_) return *failure_;
-  unsynced_.clear();
-  return {};
-}
+// ---- changes
 
-// ---- system calls
-
-void FileStorage::fail(const std::string& what, const std::string& path) {
-  if (!failure_) failure_ = io_error(what, full(path), std::strerror(errno));
-}
-
-void FileStorage::carry_out(const Change& change, bool is_synced) {
-  std::error_code error;
+Result<void> FileStorage::carry_out(const Change& change) {
   switch (change.kind) {
     case Kind::append:
       return carry_out_append(change);
-    case Kind::replace:
-      return carry_out_replace(change, is_synced);
     case Kind::truncate:
-      if (::truncate(full(change.path).c_str(), static_cast<off_t>(change.size)) != 0)
-        return fail("truncate", change.path);
-      unsynced_.insert(change.path);
-      return;
+      return carry_out_truncate(change);
+    case Kind::replace:
+      return carry_out_replace(change);
     case Kind::rename:
-      rename_unsynced(change.path, change.to);
-      close_below(change.path);
-      fs::rename(full(change.path), full(change.to), error);
-      break;
+      return carry_out_rename(change);
     case Kind::remove:
-      close_below(change.path);
-      fs::remove_all(full(change.path), error);
-      break;
+      forget(change.path);
+      return files_->remove(full(change.path));
   }
-  if (error && !failure_)
-    failure_ = io_error(change.kind == Kind::rename ? "rename" : "remove", full(change.path),
-                        error.message());
-  unsynced_.insert(folder_of(change.path) + "/");
+  return {};
 }
 
-void FileStorage::carry_out_append(const Change& change) {
-  const int file = descriptor(change.path);
-  if (file < 0 || change.pieces.empty()) return;
-  write_all(file, change.pieces, change.path);
+Result<void> FileStorage::carry_out_append(const Change& change) {
+  const FileRole role = role_of_file(change.path);
+  const bool is_log = role == FileRole::log || role == FileRole::transaction_log;
+  if (keeps_transactions_atomic_ && is_log && !change.pieces.empty()) {
+    if (unsynced_log_role_.value_or(role) != role)
+      if (Result<void> synced = sync_written(); !synced) return synced;
+    unsynced_log_role_ = role;
+  }
+  if (known_.insert(change.path).second) {
+    if (Result<void> made = make_folders(change.path); !made) return made;
+    unsynced_.insert(folder_of(change.path) + "/");
+  }
+  Result<void> written = files_->append(full(change.path), change.pieces);
+  if (!written || change.pieces.empty()) return written;
   unsynced_.insert(change.path);
+  return role == FileRole::authority ? sync_with_parents(change.path) : written;
 }
 
-// A new file takes the old one's name when it is whole; on disk, when that is asked for.
-void FileStorage::carry_out_replace(const Change& change, bool is_synced) {
-  if (!make_folders(change.path)) return;
-  close_below(change.path);
+// The removal of later segments is durable first, or the log would have a gap. The new size is
+// durable before the next append, or old and new batches could mix.
+Result<void> FileStorage::carry_out_truncate(const Change& change) {
+  if (Result<void> synced = sync_with_parents(change.path); !synced) return synced;
+  if (Result<void> cut = files_->truncate(full(change.path), change.size); !cut) return cut;
+  return files_->sync(full(change.path));
+}
+
+// The content is durable before the rename, or a power cut could leave an empty file.
+Result<void> FileStorage::carry_out_replace(const Change& change) {
+  const FileRole role = role_of_file(change.path);
   const std::string temporary = full(change.path) + ".tmp";
-  const int file = ::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-  if (file < 0) return fail("make", change.path + ".tmp");
-  write_all(file, change.pieces, change.path);
-  if (is_synced && ::fdatasync(file) != 0) fail("sync", change.path + ".tmp");
-  ::close(file);
-  if (failure_) return;
-  if (::rename(temporary.c_str(), full(change.path).c_str()) != 0)
-    return fail("replace", change.path);
-  unsynced_.insert(folder_of(change.path) + "/");
-  if (!is_synced) unsynced_.insert(change.path);
+  Result<void> done = make_folders(change.path);
+  if (done) done = files_->remove(temporary);
+  if (done) done = files_->append(temporary, change.pieces);
+  if (done && role != FileRole::derived) done = files_->sync(temporary);
+  if (done) done = files_->rename(temporary, full(change.path));
+  if (!done) return done;
+  forget(change.path);
+  if (role == FileRole::derived) unsynced_.insert(change.path);
+  return role == FileRole::authority ? sync_with_parents(change.path) : done;
 }
 
-int FileStorage::descriptor(const std::string& path) {
-  if (const auto found = open_.find(path); found != open_.end()) return found->second;
-  if (!make_folders(path)) return -1;
-  if (open_.size() >= open_files_max) {
-    for (const auto& [other, file] : open_) ::close(file);
-    open_.clear();
-  }
-  const int file = ::open(full(path).c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
-  if (file < 0) {
-    fail("open", path);
-    return -1;
-  }
-  open_[path] = file;
-  unsynced_.insert(folder_of(path) + "/");
-  return file;
+// The new name is durable at once: a deleted partition must not reappear half emptied.
+Result<void> FileStorage::carry_out_rename(const Change& change) {
+  for (const std::string& path : take_within(unsynced_, change.path))
+    unsynced_.insert(change.to + path.substr(change.path.size()));
+  forget(change.path);
+  if (Result<void> moved = files_->rename(full(change.path), full(change.to)); !moved) return moved;
+  return files_->sync(full(folder_of(change.to)) + "/");
 }
 
-bool FileStorage::make_folders(const std::string& path) {
+Result<void> FileStorage::make_folders(const std::string& path) {
   const std::string folder = folder_of(path);
-  if (folder.empty() || folders_.contains(folder)) return true;
-  std::error_code error;
-  fs::create_directories(full(folder), error);
-  if (error) {
-    failure_ = io_error("make", full(folder), error.message());
-    return false;
-  }
-  folders_.insert(folder);
-  for (std::string parent = folder_of(folder);; parent = folder_of(parent)) {
+  if (folder.empty() || !known_.insert(folder + "/").second) return {};
+  for (std::string parent = folder; !parent.empty();) {
+    parent = folder_of(parent);
     unsynced_.insert(parent + "/");
-    if (parent.empty()) return true;
   }
+  return files_->make_folders(full(folder));
 }
 
 // The path names another file from now on, or none.
-void FileStorage::close_below(const std::string& path) {
-  std::erase_if(open_, [&](const auto& entry) {
-    if (!is_inside(entry.first, path)) return false;
-    ::close(entry.second);
-    return true;
-  });
-  std::erase_if(folders_, [&](const std::string& folder) { return is_inside(folder, path); });
-  std::erase_if(unsynced_, [&](const std::string& other) { return is_inside(other, path); });
+void FileStorage::forget(const std::string& path) {
+  take_within(known_, path);
+  take_within(unsynced_, path);
+  unsynced_.insert(folder_of(path) + "/");
 }
 
-// What has not been synced yet will have to be, under its new name.
-void FileStorage::rename_unsynced(const std::string& from, const std::string& to) {
-  std::set<std::string> renamed;
+// ---- syncing
+
+Result<void> FileStorage::sync() {
+  Result<void> done = flush();
+  if (done) done = sync_written();
+  if (!done) failure_ = done.error();
+  return done;
+}
+
+Result<void> FileStorage::sync_written() {
   for (const std::string& path : unsynced_)
-    if (is_inside(path, from)) renamed.insert(to + path.substr(from.size()));
-  unsynced_.merge(renamed);
+    if (Result<void> synced = files_->sync(full(path)); !synced) return synced;
+  unsynced_.clear();
+  unsynced_log_role_.reset();
+  return {};
 }
 
-void FileStorage::write_all(int file, const std::vector<SharedBytes>& pieces,
-                            const std::string& path) {
-  std::size_t first = 0;
-  std::size_t skipped = 0;  // bytes of the first piece that are written
-  while (first < pieces.size()) {
-    std::vector<iovec> vectors;
-    for (std::size_t i = first; i < pieces.size() && vectors.size() < IOV_MAX; ++i) {
-      const std::size_t from = i == first ? skipped : 0;
-      vectors.push_back(
-          {const_cast<std::uint8_t*>(pieces[i].data()) + from, pieces[i].size() - from});
-    }
-    const ssize_t count = ::writev(file, vectors.data(), static_cast<int>(vectors.size()));
-    if (count < 0 && errno == EINTR) continue;
-    if (count < 0) return fail("write", path);
-    std::size_t left = skipped + static_cast<std::size_t>(count);
-    while (first < pieces.size() && left >= pieces[first].size()) left -= pieces[first++].size();
-    skipped = left;
+Result<void> FileStorage::sync_with_parents(const std::string& path) {
+  const auto sync_one = [this](const std::string& it) {
+    return unsynced_.erase(it) > 0 ? files_->sync(full(it)) : Result<void>();
+  };
+  Result<void> done = sync_one(path);
+  for (std::string folder = path; done && !folder.empty();) {
+    folder = folder_of(folder);
+    done = sync_one(folder + "/");
   }
+  return done;
 }
 
-void FileStorage::sync_path(const std::string& path) {
-  const bool is_folder = path.ends_with('/');
-  if (const auto found = open_.find(path); found != open_.end()) {
-    if (::fdatasync(found->second) != 0) fail("sync", path);
-    return;
+Result<void> FileStorage::sync_existing(const std::string& folder) {
+  unsynced_.insert({"/", folder + "/"});
+  for (const std::string& name : list(folder)) {
+    if (name == "lost+found/") continue;  // only root may open it
+    const std::string path = folder + "/" + name;
+    unsynced_.insert(path);
+    for (const std::string& file : list(path))
+      if (role_of_file(file) != FileRole::derived) unsynced_.insert(path + file);
   }
-  const std::string name = is_folder ? path.substr(0, path.size() - 1) : path;
-  const int file = ::open(full(name).c_str(), O_RDONLY | O_CLOEXEC);
-  if (file < 0 && errno == ENOENT) return;  // removed since
-  if (file < 0) return fail("open", name);
-  if (is_folder ? ::fsync(file) != 0 : ::fdatasync(file) != 0) fail("sync", name);
-  ::close(file);
+  return sync();
 }
 
 // ---- reading
 
 std::vector<std::string> FileStorage::list(const std::string& folder) {
-  std::vector<std::string> names;
-  if (!flush()) return names;
-  std::error_code error;
-  for (fs::directory_iterator entry(full(folder), error), end; !error && entry != end;
-       entry.increment(error)) {
-    std::error_code ignored;
-    names.push_back(entry->path().filename().string() + (entry->is_directory(ignored) ? "/" : ""));
-  }
-  std::ranges::sort(names);
-  return names;
+  if (!flush()) return {};
+  return files_->list(full(folder));
 }
 
 bool FileStorage::exists(const std::string& path) {
-  if (!flush()) return false;
-  std::error_code error;
-  return fs::exists(full(path), error);
+  return flush() && files_->exists(full(path));
 }
 
 Result<SharedBytes> FileStorage::read(const std::string& path) {
   if (Result<void> flushed = flush(); !flushed) return flushed.error();
-  const int file = ::open(full(path).c_str(), O_RDONLY | O_CLOEXEC);
-  if (file < 0) return io_error("open", full(path), std::strerror(errno));
-  ByteVector bytes;
-  std::error_code error;
-  bytes.resize(fs::file_size(full(path), error));
-  std::size_t filled = 0;
-  while (!error && filled < bytes.size()) {
-    const ssize_t count = ::read(file, bytes.data() + filled, bytes.size() - filled);
-    if (count < 0 && errno != EINTR) error.assign(errno, std::generic_category());
-    if (count == 0) break;
-    if (count > 0) filled += static_cast<std::size_t>(count);
-  }
-  ::close(file);
-  if (error) return io_error("read", full(path), error.message());
-  bytes.resize(filled);
-  return SharedBytes(std::move(bytes));
+  return files_->read(full(path));
 }
 
 }  // namespace fencepost::minibroker::server

@@ -1,16 +1,18 @@
 // A data directory of the machine. Changes wait in memory, in their order, until flush() or sync():
 // a turn of the server costs as few system calls as it can, and one sync answers all that waited
-// for it.
+// for it. A change that recovery could not bear to find out of order is synced by flush() too.
 #pragma once
 
 #include <cstddef>
-#include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "minibroker/log/storage.h"
+#include "minibroker/server/file_role.h"
+#include "minibroker/server/file_system.h"
 
 namespace fencepost::minibroker::server {
 
@@ -19,7 +21,8 @@ class FileStorage final : public Storage {
   // Makes the directory if it is not there, and locks it for this process, as Kafka does.
   // Errors: io when it cannot be made or written; invalid_argument when another process has it.
   static Result<std::shared_ptr<FileStorage>> open(const std::string& directory);
-  ~FileStorage() override;
+  static Result<std::shared_ptr<FileStorage>> open(const std::string& directory,
+                                                   std::shared_ptr<FileSystem> files);
   FileStorage(const FileStorage&) = delete;
   FileStorage& operator=(const FileStorage&) = delete;
 
@@ -33,6 +36,13 @@ class FileStorage final : public Storage {
   std::vector<std::string> list(const std::string& folder) override;
   bool exists(const std::string& path) override;
   Result<SharedBytes> read(const std::string& path) override;
+
+  // Syncs a broker's folder as an earlier process left it. If that process was killed, files that
+  // read as complete may not be on disk yet. Errors: io.
+  Result<void> sync_existing(const std::string& folder);
+  // From now on, syncs between writes to the transaction log and writes to other logs. Otherwise a
+  // power cut may keep CompleteCommit and lose a marker, or keep a marker and lose the decision.
+  void keep_transactions_atomic() { keeps_transactions_atomic_ = true; }
 
   // Whether flush() or sync() has something to do.
   bool has_changes() const { return !queue_.empty(); }
@@ -48,28 +58,29 @@ class FileStorage final : public Storage {
     std::string to = {};
   };
 
-  FileStorage(std::string directory, int lock) : directory_(std::move(directory)), lock_(lock) {}
+  FileStorage(std::string directory, std::shared_ptr<FileSystem> files)
+      : directory_(std::move(directory)), files_(std::move(files)) {}
 
   std::string full(const std::string& path) const {
     return path.empty() ? directory_ : directory_ + "/" + path;
   }
-  void carry_out(const Change& change, bool is_synced);
-  void carry_out_append(const Change& change);
-  void carry_out_replace(const Change& change, bool is_synced);
-  int descriptor(const std::string& path);
-  bool make_folders(const std::string& path);
-  void close_below(const std::string& path);
-  void rename_unsynced(const std::string& from, const std::string& to);
-  void write_all(int file, const std::vector<SharedBytes>& pieces, const std::string& path);
-  void sync_path(const std::string& path);
-  void fail(const std::string& what, const std::string& path);
+  Result<void> carry_out(const Change& change);
+  Result<void> carry_out_append(const Change& change);
+  Result<void> carry_out_truncate(const Change& change);
+  Result<void> carry_out_replace(const Change& change);
+  Result<void> carry_out_rename(const Change& change);
+  Result<void> make_folders(const std::string& path);
+  void forget(const std::string& path);
+  Result<void> sync_with_parents(const std::string& path);
+  Result<void> sync_written();
 
   std::string directory_;
-  int lock_;
+  std::shared_ptr<FileSystem> files_;
   std::vector<Change> queue_;
-  std::map<std::string, int> open_;  // files that have been appended to
-  std::set<std::string> folders_;    // known to be there
-  std::set<std::string> unsynced_;   // files, and folders by a slash at the end
+  std::set<std::string> known_;     // files and folders that are known to exist
+  std::set<std::string> unsynced_;  // files, and folders by a slash at the end
+  bool keeps_transactions_atomic_ = false;
+  std::optional<FileRole> unsynced_log_role_;  // of the last segment written since the last sync
   std::optional<Error> failure_;
 };
 

@@ -1,4 +1,7 @@
 # The TCP front door; the only part of the broker that does I/O.
+httplib = dependency('cpp-httplib')
+# control/bounded_http.cc overrides parts of the library that later versions declare differently.
+httplib_args = httplib.version().version_compare('<0.15') ? ['-DFENCEPOST_WRAPS_HTTP_STREAM'] : []
 minibroker_server_lib = static_library('minibroker_server', files(
     'connection.cc',
     'connection_limits.cc',
@@ -16,8 +19,16 @@ minibroker_server_lib = static_library('minibroker_server', files(
     'saver.cc',
     'server.cc',
     'write_queue.cc',
+    'file_role.cc',
+    'file_system.cc',
+    'control/access.cc',
+    'control/bounded_http.cc',
+    'control/checks.cc',
+    'cluster_control.cc',
+    'loop_calls.cc',
   ),
-  dependencies: [minibroker, asio, dependency('cpp-httplib'), dependency('nlohmann_json')])
+  cpp_args: httplib_args,
+  dependencies: [minibroker, asio, httplib, dependency('nlohmann_json')])
 minibroker_server = declare_dependency(link_with: minibroker_server_lib,
   dependencies: [minibroker, asio])
 

@@ -19,7 +19,7 @@ bool Saver::save() {
   const bool has_changes = storage_->has_unsynced();
   const bool is_synced = fsync_ == Fsync::always;
   if (failure_ || !is_saved(is_synced ? cluster_.sync() : cluster_.flush())) return false;
-  if (has_changes) arm_timer();
+  if (has_changes || storage_->has_unsynced()) arm_timer();
   return true;
 }
 

@@ -23,7 +23,9 @@ class Saver {
         cluster_(cluster),
         storage_(std::move(storage)),
         fsync_(fsync),
-        timer_(context) {}
+        timer_(context) {
+    if (fsync == Fsync::always) storage_->keep_transactions_atomic();
+  }
 
   // Makes true what the next answers acknowledge. False when it cannot: none may leave.
   bool save();

@@ -19,6 +19,7 @@
 #include "minibroker/server/connection_limits.h"
 #include "minibroker/server/control/http.h"
 #include "minibroker/server/data_directory.h"
+#include "minibroker/server/loop_calls.h"
 #include "minibroker/server/saver.h"
 #include "minibroker/server/wall_clock.h"
 
@@ -67,6 +68,12 @@ class Server::Loop final : public ConnectionOwner, public ControlledCluster {
   Result<void> run();
   void stop() {
     asio::post(context_, [this] { context_.stop(); });
+  }
+  Result<void> call(const std::function<void(ControlledCluster&)>& work) {
+    return calls_.call([&] {
+      work(*this);
+      turn();
+    });
   }
   const std::vector<Listener>& listeners() const { return listeners_; }
   std::optional<int> control_port() const {
@@ -140,6 +147,7 @@ class Server::Loop final : public ConnectionOwner, public ControlledCluster {
   bool is_turn_due_ = false;
 
   asio::io_context context_{1};
+  LoopCalls calls_{context_};
   std::optional<Saver> saver_;
   // From the start: who reads that the server listens may end it at once.
   asio::signal_set signals_{context_};
@@ -188,7 +196,7 @@ Result<void> Server::Loop::listen_for_control() {
     });
   };
   auto listening = ControlServer::listen(settings_.control_host, *settings_.control_port, *this,
-                                         post, settings_.control_page);
+                                         post, settings_.control_page, settings_.control_token);
   if (!listening.ok()) return listening.error();
   control_ = std::move(*listening);
   return {};
@@ -232,6 +240,7 @@ Result<void> Server::Loop::open_door(int broker_id, const ListenerSettings& list
 }
 
 Result<void> Server::Loop::run() {
+  calls_.start();
   if (settings_.ends_on_signals)
     signals_.async_wait([this](asio::error_code error, int) {
       if (!error) context_.stop();
@@ -240,6 +249,7 @@ Result<void> Server::Loop::run() {
   sweep_idle();
   turn();
   serve();
+  calls_.finish();
   control_.reset();
   doors_.clear();
   while (!guests_.empty()) std::shared_ptr(guests_.begin()->second.connection)->end("");
@@ -478,6 +488,9 @@ Result<void> Server::run() {
 }
 void Server::stop() {
   loop_->stop();
+}
+Result<void> Server::call(const std::function<void(ControlledCluster&)>& work) {
+  return loop_->call(work);
 }
 
 }  // namespace fencepost::minibroker::server

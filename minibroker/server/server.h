@@ -52,11 +52,13 @@ struct ServerSettings {
   std::string control_host = "127.0.0.1";
   // HTML that a browser is shown there, at /; may be empty.
   std::string control_page = {};
-  // Time stands still until the control API advances it.
+  // Time stands still until the control API or ClusterControl advances it.
   bool has_manual_clock = false;
   // Takes one line for each connection that ends other than by its client, and each event of the
   // cluster; may be empty.
   std::function<void(std::string_view line)> debug = {};
+  // If not empty, every request to the control API must present this token.
+  std::string control_token = {};
 };
 
 // The listeners of these settings, as they can be. Errors: invalid_argument for two of the same
@@ -71,6 +73,8 @@ struct Listener {
   std::string host;
   int port = 0;
 };
+
+class ControlledCluster;
 
 class Server {
  public:
@@ -94,6 +98,10 @@ class Server {
   Result<void> run();
   // Makes run() return; from any thread.
   void stop();
+  // Runs `work` with exclusive access to the cluster and waits for it; from any thread, before or
+  // during run(). ClusterControl (cluster_control.h) offers faults and the clock on top of this.
+  // Errors: closed once run() has ended; invalid_argument from a callback of the running server.
+  Result<void> call(const std::function<void(ControlledCluster&)>& work);
 
  private:
   class Loop;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <limits>
 
 namespace fencepost::minibroker::sim {
 
@@ -42,7 +43,8 @@ bool FaultRule::matches(const MessageFacts& facts) const {
 std::uint64_t FaultPlan::add(FaultRule rule) {
   rule.id = ++last_id_;
   // A request that is to arrive out of order needs the next one as well.
-  if (rule.action == FaultAction::reorder && rule.count > 0) rule.count *= 2;
+  if (rule.action == FaultAction::reorder && rule.count > 0)
+    rule.count = 2 * std::min(rule.count, std::numeric_limits<int>::max() / 2);
   rules_.push_back(std::move(rule));
   return last_id_;
 }

@@ -30,9 +30,10 @@ std::string_view nearest(std::string_view word, std::span<const std::string_view
   std::string_view best;
   std::size_t best_distance = 0;
   for (std::string_view candidate : candidates) {
-    const std::size_t distance = edit_distance(word, candidate);
     const std::size_t allowed =
         std::max<std::size_t>(1, std::max(word.size(), candidate.size()) / 3);
+    if (word.size() > candidate.size() + allowed) continue;  // spares the work for a huge word
+    const std::size_t distance = edit_distance(word, candidate);
     if (distance > allowed) continue;
     if (!best.empty() && distance >= best_distance) continue;
     best = candidate;

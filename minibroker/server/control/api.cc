@@ -96,9 +96,12 @@ Json operation_of(const ControlRoute& route) {
   if (Json body = body_of(route); !body.is_null()) operation["requestBody"] = std::move(body);
   operation["responses"] = {{"2XX", {{"description", "Done, or what was asked for"}}},
                             {"400", {{"description", "A wrong value: error, field"}}},
+                            {"401", {{"description", "The token is missing or wrong"}}},
+                            {"403", {{"description", "Foreign Origin or Host header"}}},
                             {"404", {{"description", "There is no such thing: error"}}},
                             {"408", {{"description", "What was waited for did not happen"}}},
-                            {"409", {{"description", "The cluster is in no state for it: error"}}}};
+                            {"409", {{"description", "The cluster is in no state for it: error"}}},
+                            {"413", {{"description", "The body is larger than 1 MiB"}}}};
   return operation;
 }
 
@@ -141,6 +144,9 @@ std::string open_api_document() {
           {"content", {{"application/x-ndjson", Json::object()}}}}}}}};
   return Json{{"openapi", "3.0.3"},
               {"info", {{"title", "Fencepost control API"}, {"version", "1"}}},
+              {"components",
+               {{"securitySchemes", {{"token", {{"type", "http"}, {"scheme", "bearer"}}}}}}},
+              {"security", Json::array({Json::object(), {{"token", Json::array()}}})},
               {"paths", std::move(paths)}}
              .dump(2) +
          "\n";

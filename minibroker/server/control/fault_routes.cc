@@ -1,7 +1,7 @@
 // Routes for rules that hold, drop, delay and lose messages.
 #include <algorithm>
 
-#include "minibroker/error_answers.h"
+#include "minibroker/server/control/checks.h"
 #include "minibroker/server/control/routes.h"
 #include "protocol/base/nearest.h"
 #include "protocol/error_code.h"
@@ -48,16 +48,13 @@ std::optional<ControlAnswer> check(const FaultRule& rule, const ControlValues& v
     return refuse(400, "is for the action delay only", "delay_ms");
   if (rule.action != FaultAction::error && values.has("error"))
     return refuse(400, "is for the action error only", "error");
-  const bool holds = rule.action == FaultAction::hold || rule.action == FaultAction::hold_reply;
-  if (holds && rule.name.empty())
-    return refuse(400, "is missing: what is held is released by it", "name");
   if (rule.action == FaultAction::delay && !values.has("delay_ms"))
     return refuse(400, "is missing: how late the request arrives", "delay_ms");
-  if (rule.action != FaultAction::error) return std::nullopt;
-  if (!values.has("error")) return refuse(400, "is missing: what the answer is", "error");
-  if (!rule.api_key) return refuse(400, "is missing: the error goes into the answer of one", "api");
-  if (can_answer_with_error(*rule.api_key)) return std::nullopt;
-  return refuse(400, "is one that cannot be answered with one error", "api");
+  if (rule.action == FaultAction::error && !values.has("error"))
+    return refuse(400, "is missing: what the answer is", "error");
+  const Result<void> checked = check_fault_rule(rule);
+  if (checked) return std::nullopt;
+  return refuse(400, checked.error().text, checked.error().field);
 }
 
 ControlAnswer add(ControlledCluster& controlled, const ControlValues& values) {
@@ -79,7 +76,6 @@ ControlAnswer add(ControlledCluster& controlled, const ControlValues& values) {
     if (auto wrong = refuse_unknown_broker(controlled.cluster(), values.number(field), field))
       return *wrong;
   rule.count = values.number("count").value_or(1);
-  if (rule.count == 0) return refuse(400, "has to be at least 1, or -1 for no end", "count");
   rule.delay = values.duration("delay_ms").value_or(Duration{});
   if (const auto name = values.text("error")) {
     const auto code = protocol::parse_error_code(*name);

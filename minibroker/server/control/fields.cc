@@ -13,6 +13,8 @@ namespace {
 
 using Value = std::variant<std::string, std::int64_t>;
 
+constexpr int body_values_max = 64;
+
 Error wrong(std::string_view field, std::string text) {
   return {ErrorKind::invalid_argument, std::move(text), 0, std::string(field)};
 }
@@ -63,7 +65,17 @@ Error unknown(std::span<const ControlField> fields, FieldPlace place, const std:
 
 Result<Json> body_of(const ControlRequest& request) {
   if (request.body.empty()) return Json::object();
-  Json body = Json::parse(request.body, nullptr, false);
+  // The library copies and prints values recursively, and finds a key by linear search.
+  int value_count = 0;
+  const auto is_kept = [&value_count](int, Json::parse_event_t event, const Json&) {
+    using Token = Json::parse_event_t;
+    if (event == Token::value || event == Token::object_start || event == Token::array_start)
+      ++value_count;
+    return value_count <= body_values_max;
+  };
+  Json body = Json::parse(request.body, is_kept, false);
+  if (value_count > body_values_max)
+    return wrong("body", "has more than " + std::to_string(body_values_max) + " JSON values");
   if (body.is_object()) return body;
   return wrong("body", "has to be a JSON object");
 }

@@ -11,6 +11,8 @@
 #include <mutex>
 #include <thread>
 
+#include "minibroker/server/control/access.h"
+#include "minibroker/server/control/bounded_http.h"
 #include "minibroker/server/control/routes.h"
 
 namespace fencepost::minibroker::server {
@@ -19,7 +21,7 @@ namespace {
 
 using SteadyTime = std::chrono::steady_clock::time_point;
 
-constexpr std::size_t body_bytes_max = 1 << 20;
+constexpr const char* body_route = "/body";
 constexpr std::size_t threads = 32;               // requests that wait and streams, together
 constexpr std::size_t stream_lines_max = 100000;  // of a reader that does not read
 constexpr std::chrono::milliseconds stream_pause(200);
@@ -63,52 +65,49 @@ class Stream {
 // A request that gives its body no length has none (curl -X POST without -d): the library would
 // wait for one, and refuse the request in the end.
 bool has_body(const httplib::Request& request) {
-  return request.method != "GET" && request.method != "DELETE" &&
+  return (request.method == "POST" || request.method == "PUT" || request.method == "PATCH") &&
          (request.has_header("Content-Length") || request.has_header("Transfer-Encoding"));
 }
 
 ControlRequest request_of(const httplib::Request& from) {
-  const std::size_t query = from.target.find('?');
-  ControlRequest request{from.method, from.target.substr(0, query), {}, from.body};
-  if (!has_body(from)) {
-    for (const auto& [name, value] : from.params) request.query[name] = value;
-  } else if (query != std::string::npos) {
-    // The parameters are the body's then, as a form's; no route takes a query beside a body.
-    request.query[from.target.substr(query + 1)] = "";
-  }
+  ControlRequest request{from.method, from.target.substr(0, from.target.find('?'))};
+  for (const auto& [name, value] : from.params) request.query[name] = value;
   return request;
+}
+
+void respond(const ControlAnswer& answer, httplib::Response& to) {
+  to.status = answer.status;
+  if (answer.status == 401) to.set_header("WWW-Authenticate", "Basic realm=\"fencepost\"");
+  to.set_content(answer.body, "application/json");
 }
 
 }  // namespace
 
 class ControlServer::Impl {
  public:
-  Impl(ControlledCluster& controlled, Post post, std::string page)
-      : controlled_(controlled), post_(std::move(post)), page_(std::move(page)) {
-    http_.new_task_queue = [] { return new httplib::ThreadPool(threads); };
-    http_.set_payload_max_length(body_bytes_max);
-    // Its threads wait on idle connections without looking up, and the end waits for its threads.
-    http_.set_keep_alive_max_count(1);
-    http_.set_keep_alive_timeout(1);
-    http_.set_pre_routing_handler([this](const httplib::Request& request, httplib::Response& to) {
-      // For a browser, the library would compress as well as it can: a long log for seconds.
-      const_cast<httplib::Request&>(request).headers.erase("Accept-Encoding");
-      // The body has not been read yet here: what has one goes on to its method's handler.
-      if (has_body(request)) return httplib::Server::HandlerResponse::Unhandled;
-      serve(request, to);
-      return httplib::Server::HandlerResponse::Handled;
+  Impl(ControlledCluster& controlled, Post post, std::string page, AccessPolicy access)
+      : controlled_(controlled),
+        post_(std::move(post)),
+        page_(std::move(page)),
+        access_(std::move(access)) {
+    http_->new_task_queue = [] { return new httplib::ThreadPool(threads); };
+    http_->set_pre_routing_handler([this](const httplib::Request& request, httplib::Response& to) {
+      return route(const_cast<httplib::Request&>(request), to);
     });
-    const auto handler = [this](const httplib::Request& request, httplib::Response& to) {
-      serve(request, to);
+    const auto handler = [this](const httplib::Request& from, httplib::Response& to,
+                                const httplib::ContentReader& reader) {
+      ControlRequest request = request_of(from);
+      const std::optional<ControlAnswer> refusal = read_bounded_body(reader, request.body);
+      respond(refusal ? *refusal : ask(std::move(request)), to);
     };
-    http_.Post(".*", handler);
-    http_.Put(".*", handler);
-    http_.Patch(".*", handler);
+    http_->Post(body_route, handler);
+    http_->Put(body_route, handler);
+    http_->Patch(body_route, handler);
   }
 
   ~Impl() {
     is_ending_ = true;
-    http_.stop();
+    http_->stop();
     {
       const std::lock_guard lock(mutex_);
       for (auto& exchange : unanswered_) exchange->answered.set_value(ending());
@@ -122,19 +121,20 @@ class ControlServer::Impl {
       return invalid_argument("the control port has to be from 0 to 65535, not " +
                               std::to_string(port));
     const bool is_bound =
-        port == 0 ? (port = http_.bind_to_any_port(host)) > 0 : http_.bind_to_port(host, port);
+        port == 0 ? (port = http_->bind_to_any_port(host)) > 0 : http_->bind_to_port(host, port);
     if (!is_bound)
       return Error{ErrorKind::cannot_connect,
-                   "cannot listen on " + host + ":" + std::to_string(port) + " for the control API",
+                   "cannot listen on " + host + ":" + std::to_string(port) +
+                       " for the control API: the port is in use or the address is not available",
                    0,
                    {}};
     port_ = port;
     thread_ = std::thread([this] {
-      http_.listen_after_bind();
+      http_->listen_after_bind();
       has_ended_ = true;
     });
     // A stop that comes before it runs would be lost.
-    while (!http_.is_running() && !has_ended_) std::this_thread::yield();
+    while (!http_->is_running() && !has_ended_) std::this_thread::yield();
     return {};
   }
 
@@ -157,15 +157,34 @@ class ControlServer::Impl {
 
   // ---- on HTTP's threads
 
+  // Runs before the body is read.
+  httplib::Server::HandlerResponse route(httplib::Request& request, httplib::Response& to) {
+    // For a browser, the library would compress as well as it can: a long log for seconds.
+    request.headers.erase("Accept-Encoding");
+    request.headers.erase("Content-Type");  // a body is JSON, even if curl labels it as a form
+    request.ranges.clear();                 // each range would cost a copy of the response
+    const AccessHeaders headers{request.get_header_value("Host"),
+                                request.get_header_value("Origin"),
+                                request.get_header_value("Authorization")};
+    if (const std::optional<ControlAnswer> refusal = check_access(access_, headers)) {
+      respond(*refusal, to);
+    } else if (has_body(request)) {
+      // If no handler matched the path, the library would read the body without our limit.
+      request.path = body_route;
+      return httplib::Server::HandlerResponse::Unhandled;
+    } else {
+      serve(request, to);
+    }
+    return httplib::Server::HandlerResponse::Handled;
+  }
+
   void serve(const httplib::Request& request, httplib::Response& to) {
     if (request.path == "/" && !page_.empty())
       return to.set_content(page_, "text/html; charset=utf-8");
     if (request.path == "/openapi.json")
       return to.set_content(open_api_document(), "application/json");
     if (request.path == "/v1/events" && request.method == "GET") return stream(to);
-    const ControlAnswer answer = ask(request_of(request));
-    to.status = answer.status;
-    to.set_content(answer.body, "application/json");
+    respond(ask(request_of(request)), to);
   }
 
   ControlAnswer ask(ControlRequest request) {
@@ -226,7 +245,8 @@ class ControlServer::Impl {
   ControlledCluster& controlled_;
   Post post_;
   const std::string page_;
-  httplib::Server http_;
+  const AccessPolicy access_;
+  const std::unique_ptr<httplib::Server> http_ = bounded_http_server();
   std::thread thread_;
   int port_ = 0;
   std::atomic<bool> is_ending_{false};
@@ -242,8 +262,10 @@ ControlServer::~ControlServer() = default;
 
 Result<std::unique_ptr<ControlServer>> ControlServer::listen(const std::string& host, int port,
                                                              ControlledCluster& controlled,
-                                                             Post post, std::string page) {
-  auto impl = std::make_unique<Impl>(controlled, std::move(post), std::move(page));
+                                                             Post post, std::string page,
+                                                             std::string token) {
+  auto impl = std::make_unique<Impl>(controlled, std::move(post), std::move(page),
+                                     access_policy(host, std::move(token)));
   if (Result<void> listening = impl->listen(host, port); !listening.ok()) return listening.error();
   return std::unique_ptr<ControlServer>(new ControlServer(std::move(impl)));
 }

@@ -20,10 +20,11 @@ class ControlServer {
 
   // Listens on that address and port, 0 for a free one. `page` is the HTML at /, if there is one.
   // `controlled` and `post` outlive the server. Errors: invalid_argument for a port that cannot be;
-  // cannot_connect when it cannot be had.
+  // cannot_connect when it cannot be had. Requests must present `token` unless it is empty.
   static Result<std::unique_ptr<ControlServer>> listen(const std::string& host, int port,
                                                        ControlledCluster& controlled, Post post,
-                                                       std::string page = {});
+                                                       std::string page = {},
+                                                       std::string token = {});
   // Every request is answered or broken off; waits end.
   ~ControlServer();
 

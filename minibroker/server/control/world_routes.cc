@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "minibroker/election_words.h"
+#include "minibroker/server/control/checks.h"
 #include "minibroker/server/control/routes.h"
 #include "minibroker/sim/cut_points.h"
 #include "protocol/base/nearest.h"
@@ -150,7 +151,10 @@ ControlAnswer move_coordinator(ControlledCluster& controlled, const ControlValue
 ControlAnswer advance(ControlledCluster& controlled, const ControlValues& values) {
   if (!controlled.has_manual_clock())
     return conflict("the clock is real; start with --clock manual");
-  controlled.advance(*values.duration("advance_ms"));
+  const Duration duration = *values.duration("advance_ms");
+  if (const Result<void> checked = check_clock_advance(controlled.now(), duration); !checked)
+    return refuse(400, checked.error().text, checked.error().field);
+  controlled.advance(duration);
   return answer({{"now_ms", to_timestamp(controlled.now())}});
 }
 
@@ -172,7 +176,7 @@ std::vector<ControlRoute> broker_routes() {
        reset},
       {"GET",
        "/v1/brokers/{broker}",
-       "One broker's state; one that starts again is up when the session of its last life is over",
+       "One broker's state; a restarted broker is up after its previous session expires",
        {broker,
         {"until_state",
          FieldPlace::query,

@@ -242,7 +242,7 @@ TEST_CASE("A POST without a body, and without a length of it, is not waited out 
                                             [](const std::function<void()>& work) { work(); });
   REQUIRE(server.ok());
   asio::ip::tcp::iostream connection("127.0.0.1", std::to_string((*server)->port()));
-  connection << "POST /v1/reset HTTP/1.1\r\nHost: test\r\n\r\n" << std::flush;
+  connection << "POST /v1/reset HTTP/1.1\r\nHost: localhost\r\n\r\n" << std::flush;
   std::string version, status;
   connection >> version >> status;
   CHECK(status == "200");
@@ -254,7 +254,8 @@ TEST_CASE("A browser is given the page at once, not compressed", "[control]") {
       "127.0.0.1", 0, world, [](const std::function<void()>& work) { work(); }, "<!doctype html>");
   REQUIRE(server.ok());
   asio::ip::tcp::iostream connection("127.0.0.1", std::to_string((*server)->port()));
-  connection << "GET / HTTP/1.1\r\nHost: test\r\nAccept-Encoding: br, gzip\r\n\r\n" << std::flush;
+  connection << "GET / HTTP/1.1\r\nHost: localhost\r\nAccept-Encoding: br, gzip\r\n\r\n"
+             << std::flush;
   const std::string answer(std::istreambuf_iterator<char>(connection), {});
   CHECK(answer.starts_with("HTTP/1.1 200"));
   CHECK(answer.find("text/html") != std::string::npos);
@@ -272,7 +273,7 @@ TEST_CASE("A request that waits is answered 503 when the server ends", "[control
       });
   REQUIRE(server.ok());
   asio::ip::tcp::iostream connection("127.0.0.1", std::to_string((*server)->port()));
-  connection << "GET /v1/transactions/t?until_state=Ongoing HTTP/1.1\r\nHost: test\r\n\r\n"
+  connection << "GET /v1/transactions/t?until_state=Ongoing HTTP/1.1\r\nHost: localhost\r\n\r\n"
              << std::flush;
   has_come.get_future().wait();
   server->reset();

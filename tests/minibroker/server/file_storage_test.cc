@@ -109,7 +109,7 @@ TEST_CASE("What was not synced before it was renamed is synced under its new nam
           "[server][storage]") {
   const Directory directory;
   const auto storage = directory.open();
-  storage->replace("0.log.swap", text("cleaned"));
+  storage->append("0.log.swap", text("cleaned"));
   storage->rename("0.log.swap", "0.log");
   REQUIRE(storage->flush().ok());
   // Who syncs the file has to open it: now nobody can.

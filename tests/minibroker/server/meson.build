@@ -5,5 +5,11 @@ test('minibroker_server', executable('minibroker_server_test', files(
     'frame_reader_test.cc',
     'listener_test.cc',
     'write_queue_test.cc',
+    'control_http_test.cc',
+    'cluster_control_test.cc',
+    'forgetful_file_system.cc',
+    'power_cut_test.cc',
   ),
-  override_options: unoptimised, link_with: test_main, dependencies: [minibroker_server, catch2]))
+  cpp_args: httplib_args,
+  override_options: unoptimised, link_with: test_main, dependencies: [minibroker_server, catch2]),
+  env: effort, timeout: 300)
