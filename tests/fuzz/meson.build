@@ -4,3 +4,19 @@ foreach target : ['batches', 'bodies', 'frames', 'json']
     cpp_args: fuzzed, link_args: '-fsanitize=fuzzer',
     link_with: message_types, dependencies: protocol, build_by_default: false)
 endforeach
+
+# These parsers are compiled again with coverage, and take precedence over their library's copy.
+# Coverage in the whole library would slow down every sanitized test.
+parsers = {
+  'control': ['minibroker/server/control', ['access', 'api', 'checks', 'fault_routes', 'fields', 'world_routes']],
+  'scenario': ['tools/scenario', ['document', 'parse_explore', 'parse_header', 'parse_steps', 'parser', 'values']],
+}
+foreach target, parser : parsers
+  parser_sources = []
+  foreach name : parser[1]
+    parser_sources += files('../..' / parser[0] / name + '.cc')
+  endforeach
+  executable('fuzz_' + target, target + '_fuzz.cc', parser_sources,
+    cpp_args: fuzzed, link_args: ['-fsanitize=fuzzer', '-Wl,--allow-multiple-definition'],
+    dependencies: scenario, build_by_default: false)
+endforeach

@@ -1,10 +1,13 @@
 // YAML in, nodes with places out. yaml-cpp's exceptions end here.
 #include "tools/scenario/document.h"
 
+#include <yaml-cpp/eventhandler.h>
 #include <yaml-cpp/yaml.h>
 
 #include <algorithm>
+#include <optional>
 #include <set>
+#include <sstream>
 
 #include "protocol/base/utf8.h"
 
@@ -15,6 +18,53 @@ namespace {
 // An alias that names an alias that names an alias grows without bound; no real file comes near.
 constexpr int nodes_max = 100000;
 constexpr int depth_max = 64;
+constexpr std::size_t file_bytes_max = 4 << 20;
+constexpr std::size_t expanded_bytes_max = 64 << 20;
+constexpr const char* too_large = "the file is too large or too deep";
+
+// A first pass that builds nothing. yaml-cpp has no limit on nodes, and LoadAll() finds empty
+// documents without end at a stray comma.
+class NodeCounter final : public YAML::EventHandler {
+ public:
+  int count = 0;
+  std::optional<YAML::Mark> first;
+
+  void OnDocumentStart(const YAML::Mark&) override {}
+  void OnDocumentEnd() override {}
+  void OnNull(const YAML::Mark& mark, YAML::anchor_t) override { add(mark); }
+  void OnAlias(const YAML::Mark& mark, YAML::anchor_t) override { add(mark); }
+  void OnScalar(const YAML::Mark& mark, const std::string&, YAML::anchor_t,
+                const std::string&) override {
+    add(mark);
+  }
+  void OnSequenceStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t,
+                       YAML::EmitterStyle::value) override {
+    add(mark);
+  }
+  void OnSequenceEnd() override {}
+  void OnMapStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t,
+                  YAML::EmitterStyle::value) override {
+    add(mark);
+  }
+  void OnMapEnd() override {}
+
+ private:
+  // Keys count here, unlike in the converter. Only an exception stops the parser.
+  void add(const YAML::Mark& mark) {
+    if (!first) first = mark;
+    if (++count > 2 * nodes_max) throw YAML::ParserException(mark, too_large);
+  }
+};
+
+std::optional<Mistake> check_single_document(const std::string& text) {
+  std::istringstream stream(text);
+  YAML::Parser parser(stream);
+  NodeCounter document, next;
+  if (!parser.HandleNextDocument(document)) return Mistake{{1, 1}, "the file is empty"};
+  if (!parser.HandleNextDocument(next)) return std::nullopt;
+  return Mistake{{next.first.value_or(YAML::Mark()).line + 1, 1},
+                 "a file holds one scenario; a second document begins here"};
+}
 
 class Converter {
  public:
@@ -23,8 +73,9 @@ class Converter {
   Node convert(const YAML::Node& from, int depth) {
     Node node;
     node.place = place_of(from.Mark());
-    if (++count_ > nodes_max || depth > depth_max) {
-      if (!is_too_large_) mistakes_.push_back({node.place, "the file is too large or too deep"});
+    if (from.IsScalar()) bytes_ += from.Scalar().size();
+    if (++count_ > nodes_max || depth > depth_max || bytes_ > expanded_bytes_max) {
+      if (!is_too_large_) mistakes_.push_back({node.place, too_large});
       is_too_large_ = true;
       return node;
     }
@@ -38,7 +89,8 @@ class Converter {
         break;
       case YAML::NodeType::Sequence:
         node.kind = NodeKind::list;
-        for (const YAML::Node& item : from) node.items.push_back(convert(item, depth + 1));
+        for (const YAML::Node& item : from)
+          if (!is_too_large_) node.items.push_back(convert(item, depth + 1));
         break;
       case YAML::NodeType::Map:
         convert_map(from, depth, node);
@@ -54,12 +106,15 @@ class Converter {
     node.kind = NodeKind::map;
     std::set<std::string> seen;
     for (const auto& pair : from) {
+      if (is_too_large_) return;
       const Place place = place_of(pair.first.Mark());
       if (!pair.first.IsScalar()) {
         mistakes_.push_back({place, "a key has to be a word"});
+        ++count_;
         continue;
       }
       const std::string& key = pair.first.Scalar();
+      bytes_ += key.size();
       if (!seen.insert(key).second) mistakes_.push_back({place, "'" + key + "' is given twice"});
       node.entries.push_back({key, place, convert(pair.second, depth + 1)});
     }
@@ -67,6 +122,7 @@ class Converter {
 
   std::vector<Mistake>& mistakes_;
   int count_ = 0;
+  std::size_t bytes_ = 0;
   bool is_too_large_ = false;
 };
 
@@ -86,6 +142,14 @@ std::optional<Place> end_of_utf8(const std::string& text) {
   return Place{static_cast<int>(lines) + 1, static_cast<int>(end - line_begin) + 1};
 }
 
+// Names an invisible cause of a syntax error, which yaml-cpp's message does not.
+std::string whitespace_hint(const std::string& text) {
+  const auto has = [&text](const char* part) { return text.find(part) != std::string::npos; };
+  if (has("\r") && !has("\n")) return "; save the file with LF or CRLF line ends";
+  if (has("\n\t")) return "; indent with spaces, not tabs";
+  return has("\xc2\xa0") ? "; the file has non-breaking spaces" : "";
+}
+
 }  // namespace
 
 const Node* Node::find(std::string_view key) const {
@@ -95,26 +159,27 @@ const Node* Node::find(std::string_view key) const {
 }
 
 Node parse_document(const std::string& text, std::vector<Mistake>& mistakes) {
+  if (text.size() > file_bytes_max) {
+    mistakes.push_back({{1, 1}, "the file is larger than 4 MiB"});
+    return {};
+  }
   if (const std::optional<Place> place = end_of_utf8(text)) {
     mistakes.push_back({*place, "this letter is not UTF-8; save the file as UTF-8"});
     return {};
   }
   try {
-    const std::vector<YAML::Node> documents = YAML::LoadAll(text);
-    if (documents.empty()) {
-      mistakes.push_back({{1, 1}, "the file is empty"});
+    if (std::optional<Mistake> mistake = check_single_document(text)) {
+      mistakes.push_back(std::move(*mistake));
       return {};
     }
-    if (documents.size() > 1) {
-      mistakes.push_back({{documents[1].Mark().line + 1, 1},
-                          "a file holds one scenario; a second document begins here"});
-      return {};
-    }
-    return Converter(mistakes).convert(documents.front(), 0);
+    return Converter(mistakes).convert(YAML::Load(text), 0);
   } catch (const YAML::Exception& exception) {
     const Place place{exception.mark.line + 1, exception.mark.column + 1};
+    // yaml-cpp reports its own depth limit as a bad file.
+    const bool is_limit = exception.msg == too_large || exception.msg == YAML::ErrorMsg::BAD_FILE;
     mistakes.push_back(
-        {exception.mark.is_null() ? Place{} : place, "not valid YAML: " + exception.msg});
+        {exception.mark.is_null() ? Place{} : place,
+         is_limit ? too_large : "not valid YAML: " + exception.msg + whitespace_hint(text)});
     return {};
   }
 }

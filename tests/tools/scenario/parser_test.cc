@@ -116,6 +116,21 @@ TEST_CASE("An alias that unfolds without bound is refused", "[tools][scenario]")
   CHECK(contains(mistakes_in(text), "too large or too deep"));
 }
 
+TEST_CASE("No file makes the parser use memory without bound", "[tools][scenario]") {
+  CHECK(contains(mistakes_in(","), "a second document"));
+  CHECK(contains(mistakes_in(std::string((4 << 20) + 1, '#')), "larger than 4 MiB"));
+  CHECK(contains(mistakes_in(std::string(5000, '[')), "too large or too deep"));
+  std::string aliases = "a: &a " + std::string(100000, 'x') + "\nb:\n";
+  for (int i = 0; i < 1000; ++i) aliases += "- *a\n";
+  CHECK(contains(mistakes_in(aliases), "too large or too deep"));
+}
+
+TEST_CASE("A syntax error names invisible whitespace", "[tools][scenario]") {
+  CHECK(contains(mistakes_in("title: t\rsteps: []\r"), "line ends"));
+  CHECK(contains(mistakes_in("steps:\n\t- x\n"), "not tabs"));
+  CHECK(contains(mistakes_in("title:\xc2\xa0t\nsteps: []\n"), "non-breaking spaces"));
+}
+
 TEST_CASE("An unknown verb names the nearest one", "[tools][scenario]") {
   CHECK(mistakes_in_steps("  - P.prodcue: {to: state-0, key: a, value: b}\n") ==
         "x.yaml:4:5: no verb 'prodcue'; did you mean produce\n");
