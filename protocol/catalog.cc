@@ -9,8 +9,10 @@
 #include "protocol/records/consumer_group_log.h"
 #include "protocol/records/consumer_protocol.h"
 #include "protocol/records/control_records.h"
+#include "protocol/records/controller_log.h"
 #include "protocol/records/group_log.h"
 #include "protocol/records/metadata_log.h"
+#include "protocol/records/quorum_log.h"
 #include "protocol/records/security_log.h"
 #include "protocol/records/transaction_log.h"
 
@@ -50,12 +52,14 @@ constexpr std::array<MessageType, sizeof...(Records)> types_of() {
   return {message_type<Records>()...};
 }
 
-constexpr auto metadata_records =
-    types_of<RegisterBrokerRecord, TopicRecord, PartitionRecord, ConfigRecord,
-             PartitionChangeRecord, RemoveTopicRecord, UserScramCredentialRecord,
-             FeatureLevelRecord, ClientQuotaRecord, ProducerIdsRecord,
-             BrokerRegistrationChangeRecord, AccessControlEntryRecord,
-             RemoveAccessControlEntryRecord, RemoveUserScramCredentialRecord>();
+constexpr auto metadata_records = types_of<
+    RegisterBrokerRecord, TopicRecord, PartitionRecord, ConfigRecord, PartitionChangeRecord,
+    RemoveTopicRecord, UserScramCredentialRecord, FeatureLevelRecord, ClientQuotaRecord,
+    ProducerIdsRecord, BrokerRegistrationChangeRecord, AccessControlEntryRecord,
+    RemoveAccessControlEntryRecord, RemoveUserScramCredentialRecord, RegisterControllerRecord,
+    UnregisterControllerRecord, UnregisterBrokerRecord, FenceBrokerRecord, UnfenceBrokerRecord,
+    DelegationTokenRecord, NoOpRecord, ZkMigrationStateRecord, BeginTransactionRecord,
+    EndTransactionRecord, AbortTransactionRecord, RemoveDelegationTokenRecord, ClearElrRecord>();
 
 std::vector<MessageType> collect() {
   std::vector<MessageType> types{

@@ -33,7 +33,7 @@ const InternalRecordType* find_internal_record_type(InternalTopic topic, std::in
 
 // ---- the records of __cluster_metadata, as frame_metadata() frames them
 
-// Null for a type that a cluster of ours does not write.
+// Null for a type that Kafka 4.4 does not have.
 const MessageType* find_metadata_record_type(std::uint32_t type);
 
 }  // namespace fencepost::protocol

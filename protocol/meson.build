@@ -102,6 +102,8 @@ foreach records : [
   'segment_files',
   'snappy_frames',
   'transaction_log',
+  'controller_log',
+  'quorum_log',
 ]
   protocol_sources += files('records/' + records + '.cc')
 endforeach

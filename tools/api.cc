@@ -161,7 +161,7 @@ int run(const ApiCommand& command) {
 // The messages that belong to no API, a few to a line.
 std::string other_messages() {
   constexpr std::size_t letters_max = 90;
-  std::string out = "Messages that are no API:";
+  std::string out = "Other messages (headers and record formats):";
   std::size_t letters = letters_max;
   for (const MessageType& type : message_types()) {
     const MessageInfo& info = *type.info;
@@ -184,8 +184,8 @@ void add_api(CLI::App& app, int& exit_code) {
   api->footer(other_messages());
   api->add_option("name", command->name,
                   "An API (EndTxn, end_txn, 26) or another message (TransactionLogValue)");
-  api->add_option("--version", command->version, "Only the fields of this version");
-  api->add_flag("--json", command->is_json, "One JSON object a line");
+  api->add_option("--version", command->version, "Show only the fields of this version");
+  api->add_flag("--json", command->is_json, "Print one JSON object per line");
   api->callback([command, &exit_code] { exit_code = run(*command); });
 }
 

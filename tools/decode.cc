@@ -2,10 +2,8 @@
 
 #include <unistd.h>
 
-#include <filesystem>
 #include <memory>
 #include <optional>
-#include <system_error>
 
 #include "tools/complain.h"
 #include "tools/exit_code.h"
@@ -125,13 +123,7 @@ Failure decode(const DecodeCommand& command, wire::Printer& printer) {
     if (!bytes) return bytes.error();
     return wire::decode_batches(printer, *bytes);
   }
-  const Result<std::string> content = wire::read_file(*command.file);
-  if (!content) return content.error();
-  // The folder may be the one we are in.
-  std::error_code unknown;
-  const std::filesystem::path path = std::filesystem::absolute(*command.file, unknown);
-  return wire::decode_file(printer, path.lexically_normal().string(),
-                           SharedBytes::copy_of(*content), command.topic);
+  return wire::decode_path(printer, *command.file, command.topic);
 }
 
 int run(const DecodeCommand& command) {
@@ -155,40 +147,44 @@ void add_bytes(CLI::App& app, const std::string& name, std::optional<std::string
 
 void add_decode(CLI::App& app, int& exit_code) {
   auto command = std::make_shared<DecodeCommand>();
-  CLI::App* decode = app.add_subcommand("decode", "Read bytes of the wire and of log files");
+  CLI::App* decode = app.add_subcommand("decode", "Decode Kafka messages and log files to JSON");
   decode->footer(
-      "BYTES are hex (spaces and 0x do not matter) or base64; without them, or for -, what the\n"
-      "standard input holds, there also raw bytes.\n\n"
+      "BYTES is hex (spaces and 0x are ignored) or base64. If BYTES is omitted or is -, it is\n"
+      "read from standard input, which may also hold raw bytes.\n\n"
       "  fencepost decode --api EndTxn --version 5 --request 04782d30000000000000001100010100\n"
       "  fencepost decode --annotate --frame < frame.bin\n"
       "  fencepost decode --file data/__transaction_state-3/00000000000000000000.log");
-  decode->add_option("--api", command->api, "API (EndTxn), or message of Kafka's schemas");
-  decode->add_option("--version", command->version, "Its version");
-  add_bytes(*decode, "--request", command->request, "Body of a request");
-  add_bytes(*decode, "--response", command->response, "Body of a response");
+  decode->add_option("--api", command->api,
+                     "API name (EndTxn) or message name; `fencepost api` lists them");
+  decode->add_option("--version", command->version, "Version of the API or message");
+  add_bytes(*decode, "--request", command->request, "Request body, without the header");
+  add_bytes(*decode, "--response", command->response, "Response body, without the header");
   add_bytes(*decode, "--frame", command->frame,
-            "Requests with their headers; responses with --response, or with --api and --version");
+            "Requests with headers; with --api and --version, responses with headers");
   add_bytes(*decode, "--data", command->data,
-            "Message with its version in front, such as --api ConsumerProtocolSubscription");
+            "Message with a version prefix, such as --api ConsumerProtocolSubscription");
   add_bytes(*decode, "--batch", command->batch, "Record batches");
   decode->add_option("--record", command->record,
-                     "Record of __transaction_state or __consumer_offsets: --key and --value");
+                     "Decode --key and --value as a record of this topic: __transaction_state or "
+                     "__consumer_offsets");
   add_bytes(*decode, "--key", command->key, "Key of the --record");
-  add_bytes(*decode, "--value", command->value, "Value of the --record; none for a tombstone");
-  CLI::Option* file =
-      decode->add_option("--file", command->file,
-                         "Log segment, index, time index, transaction index or producer snapshot");
+  add_bytes(*decode, "--value", command->value, "Value of the --record; omit it for a tombstone");
+  CLI::Option* file = decode->add_option(
+      "--file", command->file,
+      "File from a broker's log directory: segment, index, snapshot or checkpoint");
   decode
-      ->add_option("--topic", command->topic,
-                   "Topic that the --file is of, as __transaction_state; default: by its folder")
+      ->add_option(
+          "--topic", command->topic,
+          "Topic of the --file, such as __transaction_state (default: from the folder name)")
       ->needs(file);
   decode->add_flag("--annotate", command->output.is_annotated,
-                   "Print each field with its bytes and where they stand");
-  decode->add_flag("--json", command->output.is_json, "One JSON object a line");
-  CLI::Option* base64 = decode->add_flag("--base64", command->is_base64, "BYTES are base64");
-  decode->add_flag("--raw", command->is_raw, "BYTES are as they are")->excludes(base64);
+                   "Print each field with its byte range and bytes");
+  decode->add_flag("--json", command->output.is_json, "Print one JSON object per line");
+  CLI::Option* base64 = decode->add_flag("--base64", command->is_base64, "Read BYTES as base64");
+  decode->add_flag("--raw", command->is_raw, "Read BYTES as raw bytes")->excludes(base64);
   decode->add_flag("--lines", command->is_lines,
-                   "Answer lines of API, version, request or response, and hex, separated by tabs");
+                   "Decode one message per input line; tab-separated columns: API, version, "
+                   "request or response, hex");
   decode->callback([command, &exit_code] { exit_code = run(*command); });
 }
 

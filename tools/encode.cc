@@ -140,20 +140,23 @@ void add_json(CLI::App& app, const std::string& name, std::optional<std::string>
 
 void add_encode(CLI::App& app, int& exit_code) {
   auto command = std::make_shared<EncodeCommand>();
-  CLI::App* encode = app.add_subcommand("encode", "Turn Kafka's JSON into the bytes of the wire");
-  encode->footer("Without JSON, or for -, what the standard input holds. Prints hex.");
-  encode->add_option("--api", command->api, "API (EndTxn), or message of Kafka's schemas");
-  encode->add_option("--version", command->version, "Its version");
-  add_json(*encode, "--request", command->request, "Body of a request");
-  add_json(*encode, "--response", command->response, "Body of a response");
-  add_json(*encode, "--data", command->data, "Message to be written with its version in front");
-  encode->add_flag("--frame", command->is_frame,
-                   "With size and header: {\"requestHeader\": ..., \"request\": ...}");
+  CLI::App* encode = app.add_subcommand("encode", "Encode JSON as a Kafka message");
+  encode->footer(
+      "If JSON is omitted or is -, it is read from standard input. The output is hex by default.");
+  encode->add_option("--api", command->api,
+                     "API name (EndTxn) or message name; `fencepost api` lists them");
+  encode->add_option("--version", command->version, "Version of the API or message");
+  add_json(*encode, "--request", command->request, "Request body, without the header");
+  add_json(*encode, "--response", command->response, "Response body, without the header");
+  add_json(*encode, "--data", command->data, "Message to encode with a version prefix");
+  encode->add_flag(
+      "--frame", command->is_frame,
+      "Include the size and header; the input is {\"requestHeader\": ..., \"request\": ...}");
   CLI::Option* base64 = encode->add_flag("--base64", command->is_base64, "Print base64");
-  encode->add_flag("--raw", command->is_raw, "Print the bytes themselves")->excludes(base64);
+  encode->add_flag("--raw", command->is_raw, "Print raw bytes")->excludes(base64);
   encode->add_flag("--lines", command->is_lines,
-                   "Answer lines of API, version, request or response, and JSON, separated by "
-                   "tabs");
+                   "Encode one message per input line; tab-separated columns: API, version, "
+                   "request or response, JSON");
   encode->callback([command, &exit_code] { exit_code = run(*command); });
 }
 

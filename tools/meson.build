@@ -83,8 +83,11 @@ wire_sources = files(
   'wire/message_lookup.cc',
   'wire/printer.cc',
   'wire/read_input.cc',
+  'wire/decode_segment.cc',
+  'wire/file_name.cc',
+  'wire/text_files.cc',
 )
-wire_dependencies = [protocol, dependency('fmt')]
+wire_dependencies = [protocol, dependency('fmt'), dependency('nlohmann_json')]
 wire_lib = static_library('wire', wire_sources, dependencies: wire_dependencies)
 wire = declare_dependency(link_with: wire_lib, dependencies: wire_dependencies)
 

@@ -8,6 +8,7 @@
 #include "protocol/reader.h"
 #include "protocol/records/control_records.h"
 #include "protocol/records/metadata_log.h"
+#include "protocol/records/quorum_log.h"
 #include "protocol/records/record_batch.h"
 #include "protocol/records/record_batch_layout.h"
 
@@ -139,6 +140,10 @@ bool annotate_message(Annotation& annotation, std::size_t begin, std::size_t end
 bool annotate_control_value(Annotation& annotation, const ControlTypeNumber& type,
                             std::size_t begin, std::size_t end) {
   if (!type) return false;
+  if (*type == KRaftVersionRecord::control_type)
+    return annotate_message<KRaftVersionRecord>(annotation, begin, end);
+  if (*type == VotersRecord::control_type)
+    return annotate_message<VotersRecord>(annotation, begin, end);
   switch (static_cast<ControlType>(*type)) {
     case ControlType::abort:
     case ControlType::commit:

@@ -7,6 +7,7 @@
 #include "protocol/reader.h"
 #include "protocol/records/control_records.h"
 #include "protocol/records/metadata_log.h"
+#include "protocol/records/quorum_log.h"
 #include "tools/wire/lines.h"
 
 namespace fencepost::tools::wire {
@@ -55,6 +56,12 @@ Result<std::string> control_json(const Record& record) {
   const std::int16_t type = key.int16();
   if (key.failed()) return in_field(key.error(), "key", 0);
   std::string head = fmt::format(R"({{"version":{},"type":{})", version, type);
+  if (type == KRaftVersionRecord::control_type)
+    return message_json<KRaftVersionRecord>(head + R"(,"name":"KRAFT_VERSION")", "kraftVersion",
+                                            *record.value);
+  if (type == VotersRecord::control_type)
+    return message_json<VotersRecord>(head + R"(,"name":"KRAFT_VOTERS")", "kraftVoters",
+                                      *record.value);
   const auto known = static_cast<ControlType>(type);
   if (const std::string_view name = to_string(known); !name.empty())
     head += fmt::format(R"(,"name":"{}")", name);

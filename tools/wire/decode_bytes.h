@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "protocol/api.h"
@@ -40,5 +41,8 @@ Failure decode_batches(Printer& printer, const SharedBytes& bytes);
 // for each batch or entry. `topic` empty: as the file's folder says.
 Failure decode_file(Printer& printer, std::string_view path, const SharedBytes& bytes,
                     std::string_view topic = {});
+// The same for a file on disk. A segment is read one batch at a time. Both functions also accept
+// suffixes such as .deleted, and the text files of a log directory.
+Failure decode_path(Printer& printer, const std::string& path, std::string_view topic = {});
 
 }  // namespace fencepost::tools::wire

@@ -1,12 +1,20 @@
 // The files of a partition, by their names.
 #include <fmt/format.h>
 
-#include "protocol/base/text.h"
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+
 #include "protocol/codec.h"
 #include "protocol/reader.h"
 #include "protocol/records/segment_files.h"
-#include "tools/wire/batch_json.h"
 #include "tools/wire/decode_bytes.h"
+#include "tools/wire/decode_segment.h"
+#include "tools/wire/file_name.h"
+#include "tools/wire/read_input.h"
+#include "tools/wire/text_files.h"
 
 namespace fencepost::tools::wire {
 
@@ -14,54 +22,10 @@ using namespace protocol;
 
 namespace {
 
-struct FileName {
-  std::string_view folder;     // "__consumer_offsets-3"
-  std::string_view extension;  // ".log"
-  std::optional<std::int64_t> base_offset;
-};
-
-FileName parse_name(std::string_view path) {
-  FileName out;
-  const std::size_t slash = path.rfind('/');
-  std::string_view name = path;
-  if (slash != std::string_view::npos) {
-    name = path.substr(slash + 1);
-    out.folder = path.substr(0, slash);
-    out.folder.remove_prefix(out.folder.rfind('/') + 1);
-  }
-  const std::size_t dot = name.rfind('.');
-  if (dot == std::string_view::npos) return out;
-  out.extension = name.substr(dot);
-  out.base_offset = parse_number<std::int64_t>(name.substr(0, dot));
-  return out;
-}
-
-std::string_view topic_of(std::string_view folder) {
-  return folder.substr(0, folder.rfind('-'));
-}
-
-Failure decode_log(Printer& printer, std::string_view topic, const SharedBytes& bytes) {
-  if (printer.is_annotated()) {
-    Annotation annotation(bytes);
-    annotate_batches(annotation, 0, bytes.size());
-    printer.annotation(annotation);
-  }
-  Failure failure;
-  for (std::size_t at = 0; at < bytes.size();) {
-    const Result<RecordBatchView> batch = RecordBatchView::open(bytes.slice(at, bytes.size() - at));
-    const Result<std::string> json = batch ? batch_json(*batch, topic) : batch.error();
-    if (!json) {
-      Error error = json.error();
-      error.offset += at;
-      return error;
-    }
-    if (!printer.is_annotated())
-      printer.json(fmt::format("{{\"position\":{},{}", at, json->substr(1)));
-    if (!failure && !batch->is_crc_valid())
-      failure = malformed("a CRC that does not match the content", at + 17, "crc");
-    at += batch->bytes().size();
-  }
-  return failure;
+Error unknown_file_name() {
+  return invalid_argument(
+      "the file name is not one of a Kafka log directory: expected .log, .index, .timeindex, "
+      ".txnindex, .snapshot, .checkpoint, or a text file such as leader-epoch-checkpoint");
 }
 
 Failure decode_offset_index(Printer& printer, std::int64_t base_offset, const SharedBytes& bytes) {
@@ -141,20 +105,53 @@ Failure decode_snapshot(Printer& printer, const SharedBytes& bytes) {
 
 Failure decode_file(Printer& printer, std::string_view path, const SharedBytes& bytes,
                     std::string_view topic) {
-  const FileName name = parse_name(path);
-  if (name.extension == ".log" || name.extension == ".checkpoint")
-    return decode_log(printer, topic.empty() ? topic_of(name.folder) : topic, bytes);
+  const LogFileName name = parse_file_name(path);
+  if (name.has_batches()) {
+    ByteView rest = bytes.view();
+    return decode_segment(printer, topic.empty() ? name.topic : topic, [&rest](auto buffer) {
+      const std::size_t count = std::min(buffer.size(), rest.size());
+      std::copy_n(rest.begin(), count, buffer.begin());
+      rest = rest.subspan(count);
+      return count;
+    });
+  }
+  if (const TextFileDecoder decode = find_text_file_decoder(name.name))
+    return decode(printer, bytes.text());
   if (name.extension == ".txnindex") return decode_transaction_index(printer, bytes);
   if (name.extension == ".snapshot") return decode_snapshot(printer, bytes);
   const bool is_offset_index = name.extension == ".index";
-  if (!is_offset_index && name.extension != ".timeindex")
-    return invalid_argument(
-        "its name ends in none of .log, .index, .timeindex, .txnindex, .snapshot and .checkpoint");
+  if (!is_offset_index && name.extension != ".timeindex") return unknown_file_name();
   if (!name.base_offset)
     return invalid_argument(
         "an index has to be named after its base offset, as 00000000000000000000.index");
   return is_offset_index ? decode_offset_index(printer, *name.base_offset, bytes)
                          : decode_time_index(printer, *name.base_offset, bytes);
+}
+
+Failure decode_path(Printer& printer, const std::string& path, std::string_view topic) {
+  std::error_code ignored;  // the folder that names the topic may be the current one
+  const std::string whole = std::filesystem::absolute(path, ignored).lexically_normal().string();
+  const LogFileName name = parse_file_name(whole);
+  const auto io_failure = [&path] {
+    return Error{ErrorKind::io, path + ": " + std::strerror(errno), 0, {}};
+  };
+  std::ifstream file(path, std::ios::binary);
+  if (!file) return io_failure();
+  if (name.has_batches()) {
+    Failure failure =
+        decode_segment(printer, topic.empty() ? name.topic : topic, [&file](auto buffer) {
+          file.read(reinterpret_cast<char*>(buffer.data()), std::ssize(buffer));
+          return static_cast<std::size_t>(file.gcount());
+        });
+    return file.bad() ? io_failure() : failure;
+  }
+  // Checked before reading, because a renamed segment may be large.
+  if (!name.extension.ends_with("index") && name.extension != ".snapshot" &&
+      find_text_file_decoder(name.name) == nullptr)
+    return unknown_file_name();
+  const Result<std::string> content = read_file(path);
+  if (!content) return content.error();
+  return decode_file(printer, whole, SharedBytes::copy_of(*content), topic);
 }
 
 }  // namespace fencepost::tools::wire

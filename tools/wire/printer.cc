@@ -98,9 +98,16 @@ void Printer::json(std::string_view document) {
     fmt::print(out_, "{}\n", indented_json(document));
 }
 
-void Printer::annotation(const Annotation& annotation) {
-  std::string_view group;
-  for (const AnnotatedField& field : annotation.fields()) {
+void Printer::annotation(const Annotation& annotation, std::size_t position) {
+  std::string group;
+  int unpacked_depth = -1;  // rows below this one count within the decompressed bytes
+  for (AnnotatedField field : annotation.fields()) {
+    if (field.depth <= unpacked_depth) unpacked_depth = -1;
+    if (field.is_unpacked) unpacked_depth = field.depth;
+    if (unpacked_depth < 0) {
+      field.begin += position;
+      field.end += position;
+    }
     if (field.is_group) group = field.type;
     options_.is_json ? field_as_json(field) : field_as_text(field, group);
   }

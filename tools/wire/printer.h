@@ -20,7 +20,8 @@ class Printer {
   // One JSON document, given on one line.
   void json(std::string_view document);
   // Each field with its range of bytes (the last one included), the bytes, and what they say.
-  void annotation(const protocol::Annotation& annotation);
+  // `position` is where the annotation's buffer begins in the input.
+  void annotation(const protocol::Annotation& annotation, std::size_t position = 0);
 
  private:
   // `group` is the type of the group that stands above the field.

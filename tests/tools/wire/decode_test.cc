@@ -6,6 +6,8 @@
 #include <cstdlib>
 
 #include "protocol/base/utf8.h"
+#include "protocol/records/metadata_log.h"
+#include "protocol/records/record_batch_layout.h"
 #include "protocol/writer.h"
 #include "tests/effort.h"
 #include "tests/golden.h"
@@ -410,9 +412,84 @@ TEST_CASE("a file with a byte changed is printed or refused, and what is printed
   }
 }
 
+TEST_CASE("files and folders that a broker has renamed are read as before", "[tools][wire]") {
+  for (const golden::Row& row : golden::rows("segment-files.tsv.gz")) {
+    INFO(row[0]);
+    const SharedBytes bytes = golden::from_hex(row[1]);
+    const std::string expected = print_file(as_json, row[0], bytes).text;
+    for (const char* suffix : {".deleted", ".cleaned", ".swap", ".part"})
+      CHECK(print_file(as_json, row[0] + suffix, bytes).text == expected);
+    for (const char* suffix : {".0af3-delete", ".0af3-future", ".0af3-stray"})
+      CHECK(print_file(as_json, std::string(row[0]).insert(row[0].find('/'), suffix), bytes).text ==
+            expected);
+  }
+}
+
+TEST_CASE("metadata records that only Kafka writes are read as Kafka reads them", "[tools][wire]") {
+  const auto rows = golden::rows("metadata-records.tsv");
+  REQUIRE(rows.size() == 15);
+  for (const golden::Row& row : rows) {
+    INFO(row[0]);
+    const bool is_control = row[1] == "control";
+    NewRecord record{0, std::nullopt, golden::from_hex(row[3])};
+    if (is_control)
+      record.key = golden::from_hex("0000000" + row[2]);
+    else
+      record.value =
+          frame_metadata(static_cast<std::uint32_t>(std::stoi(row[2])), 0, *record.value);
+    std::string batch(build_batch({}, {record}).text());
+    if (is_control) batch[batch_layout::attributes_at + 1] = batch_layout::control_flag;
+    const Printed printed =
+        print_file(as_json, "bootstrap.checkpoint", SharedBytes::copy_of(batch));
+    INFO(printed.text);
+    CHECK(printed.text.find(":" + row[4] + "}") != std::string::npos);
+  }
+}
+
+TEST_CASE("the text files of a log directory are printed as JSON", "[tools][wire]") {
+  const auto read = [](std::string_view name, std::string_view text) {
+    const Printed printed = print_file(as_json, name, SharedBytes::copy_of(text));
+    return printed.failure ? printed.error() : printed.lines().at(0);
+  };
+  CHECK(read("replication-offset-checkpoint", "0\r\n1\r\na 3 17\r\n") ==
+        R"({"topic":"a","partition":3,"offset":17})");
+  CHECK(read("leader-epoch-checkpoint", "0\n1\n2 40\n") == R"({"leaderEpoch":2,"startOffset":40})");
+  CHECK(read("partition.metadata", "version: 0\ntopic_id: x") ==
+        R"({"version":"0","topic_id":"x"})");
+  CHECK(read("meta.properties", "#\n#Mon 10:00\nnode.id=1\n") == R"({"node.id":"1"})");
+  CHECK(read("quorum-state", R"({"leaderId": 1})") == R"({"leaderId":1})");
+  CHECK(read("leader-epoch-checkpoint", "0\n1\n2 x\n") ==
+        "expected a line with leaderEpoch, startOffset, at byte 4");
+  CHECK(read("leader-epoch-checkpoint", "0\n2\n2 40\n").starts_with("the entry count is wrong"));
+  CHECK(read("quorum-state", std::string(100000, '[')).starts_with("the JSON is nested"));
+}
+
+TEST_CASE("positions count from the start of a segment, up to its unused end", "[tools][wire]") {
+  const std::string batch = golden_batch("one-record"), zeros(2000, '0');
+  const auto read = [](Printer::Options options, const std::string& hex) {
+    return print_file(options, "0.log", golden::from_hex(hex));
+  };
+  CHECK(Json::parse(read(annotated_json, batch + batch).lines().back())["offset"] ==
+        batch.size() - 1);
+  CHECK(Json::parse(read(as_json, batch + zeros).lines().at(1)) ==
+        Json{{"position", batch.size() / 2}, {"unusedBytes", 1000}});
+  CHECK(read(as_json, batch + zeros + batch).error().starts_with("a batch length of 0"));
+  CHECK(read(as_json, batch + "0000").error().starts_with("a batch that is cut off"));
+}
+
+TEST_CASE("control characters from a file do not reach the terminal", "[tools][wire]") {
+  const std::string name(golden::from_hex("1b7fc29be280aec3a9").text());
+  const std::string escaped = "\\u001b\\u007f\\u009b\\u202e\xc3\xa9";
+  const NewRecord record{0, std::nullopt, std::nullopt, {{name, std::nullopt}}};
+  for (const Printed& printed :
+       {print_file(as_json, "0.log", build_batch({}, {record})),
+        print_file(for_people, "meta.properties", SharedBytes::copy_of("a=b" + name)),
+        print_body(annotated, "EndTxn", 5, "0a" + to_hex(as_bytes(name)))})
+    CHECK(printed.text.find(escaped) != std::string::npos);
+}
+
 TEST_CASE("a file is told by its name", "[tools][wire]") {
-  CHECK(print_file(as_json, "t-0/leader-epoch-checkpoint", {}).error().find(".timeindex") !=
-        std::string::npos);
+  CHECK(print_file(as_json, "t-0/notes.txt", {}).error().find(".timeindex") != std::string::npos);
   CHECK(print_file(as_json, "t-0/copy.index", {}).error().find("base offset") != std::string::npos);
   CHECK(print_file(as_json, "00000000000000000000.index", {}).error() == "");
   CHECK(print_file(as_json, "99999999999999999999.index", {}).error().find("base offset") !=
