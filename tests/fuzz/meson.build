@@ -10,6 +10,9 @@ endforeach
 parsers = {
   'control': ['minibroker/server/control', ['access', 'api', 'checks', 'fault_routes', 'fields', 'world_routes']],
   'scenario': ['tools/scenario', ['document', 'parse_explore', 'parse_header', 'parse_steps', 'parser', 'values']],
+  'jaas': ['client/settings', ['jaas']],
+  'jks': ['client/settings', ['jks']],
+  'properties': ['client', ['properties', 'settings/text_file']],
 }
 foreach target, parser : parsers
   parser_sources = []

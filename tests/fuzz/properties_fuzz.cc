@@ -1,0 +1,20 @@
+// Property files: any bytes decode to UTF-8, and decoding first does not change the properties.
+// Variables are not resolved, because they would read files.
+#include "client/properties.h"
+#include "client/settings/text_file.h"
+#include "protocol/base/check.h"
+#include "protocol/base/utf8.h"
+
+// NOLINTNEXTLINE(readability-identifier-naming): libFuzzer's name
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace fencepost;
+  const std::string text = client::decode_text(as_text({data, size}));
+  CHECK(utf8_size(text) == text.size() && text.find('\r') == std::string::npos);
+  const auto properties = client::parse_properties(as_text({data, size}));
+  if (!properties) return 0;
+  const auto again = client::parse_properties(text);
+  CHECK(again->size() == properties->size());
+  for (std::size_t i = 0; i < again->size(); ++i)
+    CHECK((*again)[i].name == (*properties)[i].name && (*again)[i].value == (*properties)[i].value);
+  return 0;
+}
