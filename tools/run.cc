@@ -10,6 +10,8 @@
 #include <fstream>
 #include <memory>
 
+#include "protocol/base/terminal_text.h"
+#include "tools/cluster_command.h"
 #include "tools/exit_code.h"
 #include "tools/page/page.h"
 #include "tools/scenario/engine.h"
@@ -23,7 +25,7 @@ namespace {
 
 struct RunCommand {
   std::vector<std::string> files;
-  std::string bootstrap;
+  ClusterOptions cluster;
   std::optional<std::uint64_t> seed;
   std::string as_version;
   std::string html;
@@ -39,6 +41,23 @@ std::string new_run_name() {
                      std::chrono::duration_cast<std::chrono::milliseconds>(now).count());
 }
 
+bool names_real_cluster(const ClusterOptions& cluster) {
+  return !cluster.bootstrap.empty() || !cluster.property_file.empty() ||
+         !cluster.settings.empty() || !cluster.proxy.empty() || !cluster.timeout.empty();
+}
+
+// Reports are shared, so the values of -X, which may be secrets, are left out.
+std::string replay_arguments(const ClusterOptions& cluster) {
+  std::string text;
+  if (!cluster.property_file.empty())
+    text += " --command-config " + shell_quoted(cluster.property_file);
+  if (!cluster.proxy.empty()) text += " --proxy " + cluster.proxy;
+  if (!cluster.timeout.empty()) text += " --timeout " + cluster.timeout;
+  for (const std::string& setting : cluster.settings)
+    text += " -X " + setting.substr(0, setting.find('=')) + "=...";
+  return text;
+}
+
 int run(const RunCommand& command) {
   scenario::RunOptions options;
   options.seed = command.seed;
@@ -47,16 +66,19 @@ int run(const RunCommand& command) {
       return refuse("fencepost run: " + era.error().text);
     options.as_version = command.as_version;
   }
-  if (!command.bootstrap.empty()) {
-    Result<std::vector<client::Address>> addresses = client::parse_addresses(command.bootstrap);
-    if (!addresses) return refuse("fencepost run: " + addresses.error().text);
+  const bool is_real = names_real_cluster(command.cluster);
+  if (is_real) {
+    Result<ClusterAccess> access = cluster_access(command.cluster);
+    if (!access) return report_error("run", access.error());
     if (options.as_version)
       return refuse("fencepost run: a real cluster is what it is; leave out --as-version");
-    options.bootstrap = std::move(*addresses);
-    options.bootstrap_text = command.bootstrap;
+    options.bootstrap = std::move(access->bootstrap);
+    options.bootstrap_text = std::move(access->bootstrap_text);
+    options.transport = std::move(access->transport);
+    options.connection = std::move(access->connection);
+    options.client_arguments = replay_arguments(command.cluster);
     options.run_name = new_run_name();
   }
-  const bool is_real = !command.bootstrap.empty();
   const auto scenarios = read_scenarios(command.files, [is_real](const scenario::Scenario& it) {
     return is_real ? scenario::refusals(it) : std::vector<scenario::Mistake>{};
   });
@@ -99,8 +121,9 @@ void add_run(CLI::App& app, int& exit_code) {
   auto command = std::make_shared<RunCommand>();
   CLI::App* run_app = app.add_subcommand("run", "Run scenario files");
   run_app->add_option("files", command->files, "Scenario files (YAML)");
-  run_app->add_option("--bootstrap", command->bootstrap,
-                      "Run against this cluster, HOST:PORT[,HOST:PORT], not the simulated one");
+  command->cluster.add_to(*run_app);
+  run_app->get_option("--bootstrap")
+      ->description("Run against this cluster, HOST:PORT[,HOST:PORT], not the simulated one");
   run_app->add_option("--seed", command->seed, "Instead of the seed in each file")
       ->check(CLI::NonNegativeNumber);
   run_app->add_option("--as-version", command->as_version,

@@ -75,6 +75,14 @@ def run_reports(fencepost):
     assert result.returncode == 3 and "cannot connect" in result.stdout, result
 
 
+def run_takes_client_settings(fencepost, case):
+    secret = "sasl.password=op-s3cret"
+    result = run_scenario(fencepost, *case.write(), "-X", secret, "--html", "run.html")
+    assert result.returncode == 0 and "against 127.0.0.1" in result.stdout, result
+    assert "after 0.000s" not in result.stdout and "Sasl" not in result.stdout, result
+    assert "s3cret" not in result.stdout + Path("run.html").read_text("utf-8")
+
+
 def main(fencepost, version=None):
     if not shutil.which("keytool"):
         print("no keytool")
@@ -99,6 +107,7 @@ def main(fencepost, version=None):
             ("--users files as editors save them", saved_users_files),
             ("run escapes names, and gives the cause with --quiet", run_reports),
         ]
+    others.append(("run takes client settings", lambda it: run_takes_client_settings(it, files[0])))
     print(f"{sum(it.code == 0 for it in files)} of {len(files)} files have to connect")
     cases.run([(it.name, it) for it in files] + others, fencepost)
 

@@ -7,8 +7,9 @@ namespace fencepost::scenario {
 
 namespace {
 
-client::ClusterClientOptions options_of(const std::string& name) {
+client::ClusterClientOptions options_of(const std::string& name, const World& world) {
   client::ClusterClientOptions options;
+  options.connection = world.connection();
   options.connection.client_id = name;
   return options;
 }
@@ -41,7 +42,7 @@ std::string Naming::shown(std::string text) const {
 Actor::Actor(std::string actor_name, World& world, TopicNames& names)
     : name(std::move(actor_name)),
       transport(world.network(), world.clock(), names),
-      client(transport, world.clock(), world.bootstrap(), options_of(name)) {}
+      client(transport, world.clock(), world.bootstrap(), options_of(name, world)) {}
 
 Actor::Actor(const Actor& other, World& world, TopicNames& names)
     : name(other.name),

@@ -40,14 +40,16 @@ asio::awaitable<void> create_topics(Actor* actor, const Scenario* scenario, cons
 
 std::unique_ptr<World> make_world(const Scenario& scenario, const Variant& variant,
                                   const RunOptions& options) {
-  if (!options.bootstrap.empty()) return make_real_world(options.bootstrap);
+  if (!options.bootstrap.empty())
+    return make_real_world(options.bootstrap, options.transport, options.connection);
   return make_simulated_world(
       cluster_settings(scenario, variant, options.as_version, options.seed));
 }
 
 std::string replay_command(const Scenario& scenario, const RunOptions& options) {
   std::string command = "fencepost run " + scenario.file;
-  if (!options.bootstrap.empty()) return command + " --bootstrap " + options.bootstrap_text;
+  if (!options.bootstrap.empty())
+    return command + " --bootstrap " + options.bootstrap_text + options.client_arguments;
   command += " --seed " + std::to_string(options.seed.value_or(scenario.seed));
   if (options.as_version) command += " --as-version " + *options.as_version;
   return command;
@@ -92,10 +94,7 @@ class VariantRun {
            std::to_string(settings.seed);
   }
 
-  Duration elapsed() {
-    // Real time is nobody's to repeat.
-    return world().cluster() == nullptr ? Duration{} : world().clock().now() - start_;
-  }
+  Duration elapsed() { return world().clock().now() - start_; }
 
   World& world() { return stage_.world(); }
 
@@ -275,6 +274,8 @@ class VariantRun {
   void take_exchanges(Actor& from, const Step& step, StepReport& report) {
     for (const std::shared_ptr<Exchange>& it : from.transport.take_exchanges()) {
       const bool is_lookup = it->key == protocol::ApiKey::api_versions ||
+                             it->key == protocol::ApiKey::sasl_handshake ||
+                             it->key == protocol::ApiKey::sasl_authenticate ||
                              it->key == protocol::ApiKey::metadata ||
                              it->key == protocol::ApiKey::find_coordinator;
       if (is_lookup && step.verb->api != it->key) continue;

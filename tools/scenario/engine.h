@@ -6,6 +6,8 @@
 #include <vector>
 
 #include "client/address.h"
+#include "client/connection.h"
+#include "client/tcp_transport.h"
 #include "tools/scenario/report.h"
 #include "tools/scenario/scenario.h"
 
@@ -17,6 +19,10 @@ struct RunOptions {
   std::vector<client::Address> bootstrap;  // a real cluster instead of the simulated one
   std::string bootstrap_text;              // as it was given
   std::string run_name;                    // in front of every name on a real cluster
+  // How to connect to a real cluster, and the options that say so in a replay command.
+  client::TcpTransport transport = client::TcpTransport();
+  client::ConnectionOptions connection = {};
+  std::string client_arguments = {};
 };
 
 // What a real cluster cannot be made to do; empty when the scenario can run on one.

@@ -9,12 +9,17 @@ namespace {
 
 class RealWorld : public World {
  public:
-  explicit RealWorld(std::vector<client::Address> bootstrap) : bootstrap_(std::move(bootstrap)) {}
+  RealWorld(std::vector<client::Address> bootstrap, client::TcpTransport transport,
+            client::ConnectionOptions connection)
+      : bootstrap_(std::move(bootstrap)),
+        network_(std::move(transport)),
+        connection_(std::move(connection)) {}
 
   asio::io_context& io() override { return io_; }
   client::Transport& network() override { return network_; }
   client::Clock& clock() override { return clock_; }
   std::vector<client::Address> bootstrap() const override { return bootstrap_; }
+  client::ConnectionOptions connection() const override { return connection_; }
   minibroker::Cluster* cluster() override { return nullptr; }
 
   bool run_until(const std::function<bool()>& done) override {
@@ -40,13 +45,17 @@ class RealWorld : public World {
   std::vector<client::Address> bootstrap_;
   client::SystemClock clock_;
   client::TcpTransport network_;
+  client::ConnectionOptions connection_;
   asio::io_context io_{1};
 };
 
 }  // namespace
 
-std::unique_ptr<World> make_real_world(std::vector<client::Address> bootstrap) {
-  return std::make_unique<RealWorld>(std::move(bootstrap));
+std::unique_ptr<World> make_real_world(std::vector<client::Address> bootstrap,
+                                       client::TcpTransport transport,
+                                       client::ConnectionOptions connection) {
+  return std::make_unique<RealWorld>(std::move(bootstrap), std::move(transport),
+                                     std::move(connection));
 }
 
 }  // namespace fencepost::scenario

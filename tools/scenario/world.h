@@ -10,6 +10,8 @@
 
 #include "client/address.h"
 #include "client/clock.h"
+#include "client/connection.h"
+#include "client/tcp_transport.h"
 #include "client/transport.h"
 #include "minibroker/cluster.h"
 
@@ -23,6 +25,8 @@ class World {
   virtual client::Transport& network() = 0;
   virtual client::Clock& clock() = 0;
   virtual std::vector<client::Address> bootstrap() const = 0;
+  // The credentials and request timeout for clients of this world.
+  virtual client::ConnectionOptions connection() const { return {}; }
 
   // Lets time pass until `done` says so. False when nothing can happen any more.
   virtual bool run_until(const std::function<bool()>& done) = 0;
@@ -43,6 +47,8 @@ std::unique_ptr<World> make_simulated_world(minibroker::ClusterSettings settings
 // A cluster in which no time has passed yet: a copy of it.
 minibroker::Cluster make_cluster(const minibroker::ClusterSettings& settings);
 std::unique_ptr<World> make_simulated_world(const minibroker::Cluster& cluster, Instant start);
-std::unique_ptr<World> make_real_world(std::vector<client::Address> bootstrap);
+std::unique_ptr<World> make_real_world(std::vector<client::Address> bootstrap,
+                                       client::TcpTransport transport = client::TcpTransport(),
+                                       client::ConnectionOptions connection = {});
 
 }  // namespace fencepost::scenario
