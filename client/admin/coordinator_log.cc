@@ -22,9 +22,10 @@ constexpr std::array<std::string_view, 8> logged_state_names = {
 template <class Message>
 bool decode_logged(const SharedBytes& bytes, Message& message) {
   protocol::Reader reader(bytes);
-  const int version = reader.int16();
-  return !reader.failed() && version >= 0 && version <= Message::info.valid_versions.last &&
-         protocol::Codec<Message>::decode(reader, version, message);
+  const int format_version = reader.int16();
+  return !reader.failed() && format_version >= 0 &&
+         format_version <= Message::info.valid_versions.last &&
+         protocol::Codec<Message>::decode(reader, format_version, message);
 }
 
 // Returns false when the record cannot be decoded.

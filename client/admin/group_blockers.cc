@@ -85,12 +85,13 @@ Task<GroupSample> sample_group(ClusterClient& cluster, std::string group,
   scope.partitions = sample.partitions;
   const Result<std::vector<TopicPartition>> logs =
       co_await list_partitions(cluster, offsets_log_topic);
+  const TopicPartition whole_topic{offsets_log_topic, -1};
   if (logs.ok())
     scope.partitions.insert(
         {offsets_log_topic,
          protocol::partition_for_key(group, static_cast<std::int32_t>(logs->size()))});
   else if (is_retriable(logs.error()) || !sample.unstable.empty())  // Else no ACL is needed.
-    sample.unchecked.push_back({{offsets_log_topic, -1}, logs.error(), {}});
+    sample.unchecked.push_back({whole_topic, logs.error(), {}});
   if (scope.partitions.empty()) co_return sample;
   const std::int64_t now_ms = to_timestamp(cluster.clock().wall_time());
   const Result<HangingSearch> search = co_await find_hanging_transactions(cluster, scope, now_ms);

@@ -58,7 +58,8 @@ std::optional<std::string> decrypt_jks_key(std::string_view der, const std::stri
 }
 
 // Leaves the keys encrypted. Returns false for an unknown kind of entry.
-bool read_jks_entry(protocol::Reader& reader, std::uint32_t version, StoreContents& contents) {
+bool read_jks_entry(protocol::Reader& reader, std::uint32_t format_version,
+                    StoreContents& contents) {
   const std::uint32_t tag = reader.uint32();
   if (tag != jks_key_entry && tag != jks_trusted_entry) return false;
   reader.skip(reader.uint16());       // alias
@@ -69,7 +70,7 @@ bool read_jks_entry(protocol::Reader& reader, std::uint32_t version, StoreConten
     certificate_count = reader.uint32();
   }
   for (std::uint32_t i = 0; i < certificate_count && !reader.failed(); ++i) {
-    if (version == 2) reader.skip(reader.uint16());  // "X.509"
+    if (format_version == 2) reader.skip(reader.uint16());  // "X.509"
     (i == 0 ? contents.trusted : contents.issuers)
         .emplace_back(as_text(reader.view(reader.uint32())));
   }
@@ -85,11 +86,11 @@ bool is_jks(std::string_view bytes) {
 Result<StoreContents> read_jks(std::string_view bytes, const StoreAccess& access) {
   protocol::Reader reader(as_bytes(bytes));
   reader.skip(jks_magic.size());
-  const std::uint32_t version = reader.uint32();
-  bool is_known = version == 1 || version == 2;
+  const std::uint32_t format_version = reader.uint32();
+  bool is_known = format_version == 1 || format_version == 2;
   StoreContents contents;
   for (std::uint32_t left = reader.uint32(); left > 0 && is_known && !reader.failed(); --left)
-    is_known = read_jks_entry(reader, version, contents);
+    is_known = read_jks_entry(reader, format_version, contents);
   if (bytes.starts_with(jceks_magic) && (access.reads_keys || !is_known))
     return invalid_argument(
         "is a JCEKS key store; convert it with keytool -importkeystore -deststoretype PKCS12");

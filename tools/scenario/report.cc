@@ -124,7 +124,7 @@ void Report::show(Style style, const std::string& text) {
   // Names and values may come from a real cluster. Notes may have several lines.
   std::vector<std::string> lines = split_at(text, '\n');
   std::ranges::transform(lines, lines.begin(), escape_controls);
-  const std::string shown = join(lines, "\n");
+  const std::string shown = fencepost::join(lines, "\n");
   write_(is_coloured ? colour + shown + "\x1b[0m\n" : shown + "\n");
 }
 
