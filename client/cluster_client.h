@@ -13,6 +13,7 @@
 
 #include "client/address.h"
 #include "client/connection.h"
+#include "client/producer/buffer_pool.h"
 #include "protocol/base/uuid.h"
 #include "protocol/coordinator_type.h"
 #include "protocol/messages/metadata.h"
@@ -96,6 +97,8 @@ class ClusterClient {
   // its connection was opened; 0 before the first.
   int transaction_version() const { return transaction_version_; }
 
+  // Shared by the producers of this client.
+  BufferPool& batch_buffers() { return batch_buffers_; }
   Clock& clock() { return clock_; }
   const ClusterClientOptions& options() const { return options_; }
   // Closes every connection: all calls end with closed or unknown_outcome, look-ups after their
@@ -147,6 +150,7 @@ class ClusterClient {
   std::map<SlotKey, std::shared_ptr<Slot>> slots_;
   std::vector<std::weak_ptr<Connection>> own_connections_;
   std::vector<std::string> failed_;  // "host:port", who failed last at the end
+  BufferPool batch_buffers_;
   std::int64_t features_epoch_ = -1;
   int transaction_version_ = 0;
   int closings_ = 0;  // how often close() was called

@@ -15,6 +15,7 @@ namespace {
 using protocol::ErrorCode;
 
 constexpr std::size_t request_bytes_max = 8'000'000;  // of several partitions together
+constexpr std::size_t pooled_batch_bytes_min = 32'000;
 
 bool is_too_large(ErrorCode code) {
   return code == ErrorCode::message_too_large || code == ErrorCode::record_list_too_large;
@@ -77,14 +78,15 @@ void ProducePipeline::append(const TopicPartition& partition, protocol::NewRecor
   if (!fits) {
     queue.batches.push_back(std::make_shared<Batch>());
     ++batches_;
-    if (queue.is_full) queue.batches.back()->records.reserve(queue.batch_bytes_max);
   }
   Batch& batch = *queue.batches.back();
+  if (batch.bytes < pooled_batch_bytes_min && batch.bytes + bytes >= pooled_batch_bytes_min)
+    batch.records.move_to(cluster_.batch_buffers().take(queue.batch_bytes_max),
+                          queue.batch_bytes_max);
   batch.records.append(record);
   batch.bytes += bytes;
   buffered_bytes_ += bytes;
-  queue.is_full = batch.bytes + bytes > queue.batch_bytes_max;
-  has_full_batch_ = has_full_batch_ || queue.is_full;
+  has_full_batch_ = has_full_batch_ || batch.bytes + bytes > queue.batch_bytes_max;
   post_pump();
 }
 

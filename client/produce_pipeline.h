@@ -74,7 +74,6 @@ class ProducePipeline : public std::enable_shared_from_this<ProducePipeline> {
     std::deque<std::shared_ptr<Batch>> batches;  // in the order of their sequences
     std::size_t batch_bytes_max = 0;  // less than the options' once the topic takes no more
     std::shared_ptr<Connection> leader;
-    bool is_full = false;             // the last batch: one more such record would not fit
     bool is_looking = false;          // for the leader
     bool needs_fresh_lookup = false;  // and not from memory
     bool is_added = false;            // by AddPartitionsToTxn

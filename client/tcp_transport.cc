@@ -207,7 +207,13 @@ Task<void> TcpChannel::send(Frame frame) {
     co_return co_await write_encrypted();
   }
   asio::error_code failure;
-  co_await asio::async_write(socket_, pieces, asio::redirect_error(asio::use_awaitable, failure));
+  // By default Asio writes 64 KiB at a time, and lets other work run in between.
+  const auto all_at_once = [size = frame.size() + length.size()](const asio::error_code& error,
+                                                                 std::size_t) {
+    return error ? 0 : size;
+  };
+  co_await asio::async_write(socket_, pieces, all_at_once,
+                             asio::redirect_error(asio::use_awaitable, failure));
   if (failure) co_return closed("sending to", failure);
   co_return Result<void>();
 }

@@ -129,10 +129,14 @@ SharedBytes emptied_batch(RecordBatchHeader header) {
 
 void BatchBuffer::reserve(std::size_t batch_bytes) {
   if (batch_bytes <= capacity_) return;
-  auto larger = std::make_shared_for_overwrite<std::uint8_t[]>(batch_bytes);
-  std::copy_n(buffer_.get(), capacity_ == 0 ? 0 : size_, larger.get());
-  buffer_ = std::move(larger);
-  capacity_ = batch_bytes;
+  move_to(std::make_shared_for_overwrite<std::uint8_t[]>(batch_bytes), batch_bytes);
+}
+
+void BatchBuffer::move_to(std::shared_ptr<std::uint8_t[]> memory, std::size_t capacity) {
+  if (capacity <= capacity_) return;
+  std::copy_n(buffer_.get(), capacity_ == 0 ? 0 : size_, memory.get());
+  buffer_ = std::move(memory);
+  capacity_ = capacity;
 }
 
 std::span<std::uint8_t> BatchBuffer::extend(std::size_t count) {

@@ -18,6 +18,8 @@ class BatchBuffer {
   std::span<std::uint8_t> extend(std::size_t count);
   // Room for a batch of that size.
   void reserve(std::size_t batch_bytes);
+  // Continues in that memory, if it is larger.
+  void move_to(std::shared_ptr<std::uint8_t[]> memory, std::size_t capacity);
   // All of it, with the header's space.
   std::span<std::uint8_t> bytes();
   SharedBytes take() && { return {buffer_, {buffer_.get(), size_}}; }
@@ -32,6 +34,9 @@ class RecordBatchBuilder {
  public:
   // Room for a batch of that size: what is known to become large need not grow.
   void reserve(std::size_t batch_bytes) { records_.reserve(batch_bytes); }
+  void move_to(std::shared_ptr<std::uint8_t[]> memory, std::size_t capacity) {
+    records_.move_to(std::move(memory), capacity);
+  }
   void append(const NewRecord& record);
   std::int32_t record_count() const { return record_count_; }
   // The batch, byte for byte as Kafka's builder writes it (uncompressed). At least one record.

@@ -587,3 +587,13 @@ TEST_CASE("Only a decision without a reply has an unknown outcome", "[client][pr
   const Error unsent{ErrorKind::cannot_connect, "refused"};
   CHECK(outcome_of("EndTxn", unsent, true).verdict == Verdict::abort);
 }
+
+TEST_CASE("A batch buffer is reused only after its last reference is gone", "[client][producer]") {
+  BufferPool pool;
+  BufferPool::Buffer held = pool.take(100);
+  const std::uint8_t* const address = held.get();
+  CHECK(pool.take(100).get() != address);
+  held.reset();
+  CHECK(pool.take(200).get() != address);
+  CHECK(pool.take(100).get() == address);
+}
