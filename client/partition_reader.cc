@@ -57,6 +57,7 @@ void PartitionReader::seek(std::int64_t offset, std::int32_t leader_epoch) {
   position_epoch_ = leader_epoch;
   latest_.truncation.reset();
   is_validated_ = leader_epoch < 0;
+  is_epoch_missing_ = false;
 }
 
 Task<Fetched> PartitionReader::poll() {
@@ -73,12 +74,29 @@ Task<Fetched> PartitionReader::poll() {
   co_return read(*response);
 }
 
+// A leader whose epoch is below that of the position has missed an election, and its short log
+// would look truncated. Without a topic id, the topic may instead be a new one: every broker is
+// asked first.
+Task<Leader> PartitionReader::find_current_leader(CallOptions lookup) {
+  for (std::size_t asked = 0;; ++asked) {
+    Result<Leader> found = co_await cluster_.find_leader(partition_, lookup);
+    if (!found || found->epoch < 0 || found->epoch >= position_epoch_) co_return found;
+    if (!found->topic_id.is_zero() && found->topic_id == leader_.topic_id)
+      co_return Error{ErrorKind::stalled, "the metadata of " + to_string(partition_) +
+                                              " is stale: leader epoch " +
+                                              std::to_string(found->epoch) + " is below " +
+                                              std::to_string(position_epoch_)};
+    if (asked > cluster_.brokers().size()) co_return found;
+    lookup.fresh_lookup = true;
+  }
+}
+
 // The connection to who leads now.
 Task<void> PartitionReader::connect() {
   CallOptions lookup = options_.call;
   lookup.fresh_lookup = lookup.fresh_lookup || asks_again_;
   asks_again_ = true;  // unless this goes well
-  Result<Leader> found = co_await cluster_.find_leader(partition_, lookup);
+  Result<Leader> found = co_await find_current_leader(lookup);
   if (!found) co_return found.error();
   const bool is_same_broker = found->address == leader_.address;
   if (found->epoch != leader_.epoch) is_validated_ = position_epoch_ < 0;
@@ -86,7 +104,7 @@ Task<void> PartitionReader::connect() {
   // the same.
   const bool is_made_anew = !leader_.topic_id.is_zero() && !found->topic_id.is_zero() &&
                             found->topic_id != leader_.topic_id;
-  if (is_made_anew && position_epoch_ >= 0) note_truncation(-1, -1);
+  if (is_made_anew && (position_epoch_ >= 0 || position_ > 0)) note_truncation(-1, -1);
   leader_ = *found;
   if (!is_same_broker) session_ = FetchSession();
   if (!is_same_broker || connection_ == nullptr || !connection_->is_open()) {
@@ -138,6 +156,10 @@ FetchSession::Partitions PartitionReader::wanted() const {
   it.fetch_offset = position_;
   it.current_leader_epoch = leader_.epoch;
   it.last_fetched_epoch = position_epoch_;
+  if (is_epoch_missing_) {
+    if (position_ > std::max<std::int64_t>(latest_.log_start_offset, 0)) --it.fetch_offset;
+    it.last_fetched_epoch = -1;
+  }
   it.partition_max_bytes = options_.bytes_max;
   FetchSession::Partitions partitions;
   partitions[partition_] = it;
@@ -199,11 +221,22 @@ Result<Fetched> PartitionReader::read(const protocol::FetchResponse& response) {
   latest_.log_start_offset = answer->log_start_offset;
   if (answer->error_code != ErrorCode::none) return unchanged(answer->error_code);
   if (answer->diverging_epoch.epoch >= 0) {
+    is_epoch_missing_ = answer->diverging_epoch.end_offset >= position_;
+    if (is_epoch_missing_) return unchanged(ErrorCode::none);
     note_truncation(answer->diverging_epoch.epoch, answer->diverging_epoch.end_offset);
     return unchanged(ErrorCode::offset_out_of_range);
   }
   Result<VisibleRecords> visible = visible_records(*answer, position_, options_.isolation_level);
   if (!visible) return visible.error();
+  if (is_epoch_missing_ && visible->leader_epoch >= 0) {
+    is_epoch_missing_ = false;
+    const std::int32_t first_epoch =
+        protocol::RecordBatchView::open(answer->records->bytes)->header().partition_leader_epoch;
+    if (first_epoch < position_epoch_) {
+      note_truncation(first_epoch, position_);
+      return unchanged(ErrorCode::offset_out_of_range);
+    }
+  }
   position_ = visible->position;
   if (visible->leader_epoch >= 0) position_epoch_ = visible->leader_epoch;
   Fetched fetched = latest_;

@@ -22,6 +22,11 @@ class PartitionReader {
   // Where to read on. `leader_epoch`: of the record in front of it, as a committed offset tells;
   // -1 when it is not known, and there is nothing to check until something was read.
   void seek(std::int64_t offset, std::int32_t leader_epoch = -1);
+  // Names the topic that the position belongs to. A topic with another id counts as recreated. With
+  // the same id, a leader older than the position's epoch is known to be stale, and is not read.
+  void expect_topic(const Uuid& topic_id) { leader_.topic_id = topic_id; }
+  // Replaces FetchOptions::max_wait for later polls.
+  void set_max_wait(Duration max_wait) { options_.max_wait = max_wait; }
 
   // What is there from position() on, waiting for it as FetchOptions say; moves the position behind
   // it. An error code leaves the position, and after one that asks for it the next poll looks the
@@ -39,6 +44,7 @@ class PartitionReader {
   std::int32_t leader_epoch() const { return position_epoch_; }
 
  private:
+  Task<Leader> find_current_leader(CallOptions lookup);
   Task<void> connect();
   Task<protocol::ErrorCode> validate();
   Task<protocol::FetchResponse> ask();
@@ -59,6 +65,9 @@ class PartitionReader {
   FetchSession session_;
   bool is_validated_ = true;  // against the leader's epoch
   bool asks_again_ = false;   // who leads
+  // The leader's log reaches the position but lacks its epoch. Compaction and truncation both cause
+  // that; the batch in front of the position tells which.
+  bool is_epoch_missing_ = false;
 };
 
 }  // namespace fencepost::client

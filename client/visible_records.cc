@@ -46,6 +46,15 @@ Error at_offset(std::int64_t offset, Error error) {
   return error;
 }
 
+Error with_format_advice(std::int64_t offset, Error error) {
+  if (error.text != "magic 0" && error.text != "magic 1") return error;
+  error.text = "records at or after offset " + std::to_string(offset) +
+               " use a message format older than Kafka 0.11 (" + error.text +
+               "), which this client does not read; set the topic's message.format.version to 0.11 "
+               "or later and start after them, or copy them to a new topic";
+  return error;
+}
+
 }  // namespace
 
 Result<VisibleRecords> visible_records(const protocol::FetchResponse::PartitionData& answer,
@@ -55,7 +64,7 @@ Result<VisibleRecords> visible_records(const protocol::FetchResponse::PartitionD
   if (!answer.records.has_value() || answer.records->bytes.empty()) return visible;
   Result<std::vector<protocol::RecordBatchView>> batches =
       protocol::open_batches(answer.records->bytes);
-  if (!batches) return batches.error();
+  if (!batches) return with_format_advice(fetch_offset, batches.error());
   if (batches->empty())
     return Error{ErrorKind::malformed, "the answer ends within its first batch"};
 

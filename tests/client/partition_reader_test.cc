@@ -83,7 +83,7 @@ struct ReaderWorld : World {
       record.value = SharedBytes::copy_of(std::string_view("v"));
       protocol::RecordBatchOptions options;
       options.base_offset = offset;
-      options.partition_leader_epoch = leader_epoch;
+      options.partition_leader_epoch = batch_epoch.value_or(leader_epoch);
       partition.records = protocol::Records{protocol::build_batch(options, {record})};
     }
     return response;
@@ -95,6 +95,7 @@ struct ReaderWorld : World {
   std::vector<OffsetForLeaderEpochRequest> validations;
   Uuid topic_id{{7}};  // by the metadata
   std::int32_t leader_epoch = 3;
+  std::optional<std::int32_t> batch_epoch;
   std::int64_t end = 2;
   std::int64_t offset = 0;
   std::int64_t epoch_end = 100;
@@ -241,6 +242,38 @@ TEST_CASE("The epoch in which a fetch diverges is a truncation too", "[client]")
   world.end = 3;
   CHECK(world.poll(reader).truncation == Truncation{2, 3, 1, 0});
   CHECK(world.validations.empty());
+}
+
+TEST_CASE("An epoch that the leader lacks is a truncation only if older records took its place",
+          "[client]") {
+  const bool is_compacted_away = GENERATE(true, false);
+  ReaderWorld world;
+  world.leader_epoch = 5;
+  world.batch_epoch = 3;
+  PartitionReader reader(world.cluster, in_0);
+  for (int i = 0; i < 2; ++i) world.poll(reader);
+  world.diverging = world.end = 5;
+  CHECK(world.poll(reader).error_code == ErrorCode::none);
+  world.diverging = -1;
+  world.batch_epoch = is_compacted_away ? 4 : 2;
+  const Fetched fetched = world.poll(reader);
+  CHECK(asked(world.requests.back()).fetch_offset == 1);
+  CHECK(asked(world.requests.back()).last_fetched_epoch == -1);
+  CHECK(fetched.records.empty());
+  CHECK(fetched.truncation.has_value() == !is_compacted_away);
+  if (is_compacted_away) CHECK(world.poll(reader).records.at(0).offset == 2);
+}
+
+TEST_CASE("A leader that missed an election was taken for a truncated log", "[client]") {
+  ReaderWorld world;
+  world.epoch_end = 0;
+  PartitionReader reader(world.cluster, in_0);
+  reader.expect_topic(world.topic_id);
+  reader.seek(1, 4);
+  CHECK(world.run(reader.poll()).error().kind == ErrorKind::stalled);
+  world.leader_epoch = 4;
+  world.epoch_end = 2;
+  CHECK(world.poll(reader).records.size() == 1);
 }
 
 TEST_CASE("A topic that was made anew has lost all that was read, whatever its epochs",

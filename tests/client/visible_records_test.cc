@@ -169,3 +169,15 @@ TEST_CASE("A batch with a wrong CRC is malformed and named by its offset", "[cli
   CHECK(result.error().kind == ErrorKind::malformed);
   CHECK(result.error().text == "the batch at offset 1: the CRC does not match");
 }
+
+TEST_CASE("An old message format is named with its remedy", "[client]") {
+  ByteVector message(40);
+  message[11] = 28;  // the length
+  message[16] = 1;   // the magic
+  protocol::FetchResponse::PartitionData answer;
+  answer.records = protocol::Records{SharedBytes(message)};
+  const std::string text = visible_records(answer, 7, IsolationLevel::read_committed).error().text;
+  CHECK(
+      text.starts_with("records at or after offset 7 use a message format older than Kafka 0.11"));
+  CHECK(text.find("message.format.version") != std::string::npos);
+}
