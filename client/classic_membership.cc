@@ -64,19 +64,20 @@ Task<RoundEnd> join_round(MembershipPointer state) {
   co_return meaning_of(*state, "SyncGroup", synced);
 }
 
-// The new generation is ours, also for what is given up now: nobody is given it before we join
-// again. True when that has to follow: something was given up that somebody waits for.
+// The new generation covers only its own assignment. Returns true when partitions were revoked: the
+// member then has to rejoin, so that the leader can reassign them.
 asio::awaitable<bool> take_assignment(MembershipPointer state) {
   const std::vector<TopicPartition> target = state->member.assignment();
   std::vector<TopicPartition> revoked = without(state->owned, target);
   std::vector<TopicPartition> added = without(target, state->owned);
   const bool gives_up = !revoked.empty();
-  state->shown = state->member.metadata();
+  state->grant(state->member.member_id(), state->member.generation(), target);
   co_await call_back(state, state->callbacks.on_revoked, std::move(revoked), beat_once);
   state->owned = target;
+  state->update_shown_generation();
   ++state->joins;
   co_await call_back(state, state->callbacks.on_assigned, std::move(added), beat_once);
-  co_return gives_up;
+  co_return gives_up || state->member.must_rejoin();
 }
 
 asio::awaitable<void> look_for_partitions(MembershipPointer state, bool* is_stale) {

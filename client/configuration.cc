@@ -51,7 +51,7 @@ Result<void> Configuration::add_properties(std::string_view text, const std::str
     const KeyUse use = use_of_key(property.name);
     if (use == KeyUse::misspelled)
       return invalid_argument(origin + unknown_key(property.name).text);
-    if (use == KeyUse::used) settings_.put(property.name, property.value, origin);
+    settings_.put(property.name, property.value, origin);
   }
   update_bootstrap();
   return {};

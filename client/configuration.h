@@ -49,6 +49,8 @@ class Configuration {
   // Nothing without TLS. Reads the certificate files. Errors: invalid_argument, io; they name the
   // key.
   Result<std::optional<TlsOptions>> tls() const;
+  // Every key of the files, including those that mean nothing to this class.
+  const Settings& settings() const { return settings_; }
 
  private:
   // `source` is put in front of the line number in errors.

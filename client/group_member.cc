@@ -28,6 +28,19 @@ const char* name_of(Assignor assignor) {
 constexpr Duration join_grace = std::chrono::seconds(5);
 constexpr int leave_group_of_one_member = 2;
 
+// A member rejoins after a revocation, and only then are its partitions reassigned. A static member
+// that restarts in between knows of no revocation, so its assignment has to tell it.
+std::set<std::string> revoking_static_members(
+    const std::vector<Subscriber>& subscribers,
+    const std::map<std::string, std::vector<TopicPartition>>& assigned) {
+  std::set<std::string> members;
+  for (const Subscriber& it : subscribers)
+    for (const TopicPartition& owned : it.owned)
+      if (it.group_instance_id && !std::ranges::binary_search(assigned.at(it.member_id), owned))
+        members.insert(it.member_id);
+  return members;
+}
+
 }  // namespace
 
 GroupMember::GroupMember(ClusterClient& cluster, GroupMemberOptions options)
@@ -144,12 +157,13 @@ Task<std::vector<protocol::SyncGroupRequest::SyncGroupRequestAssignment>> GroupM
   partition_counts_ = std::move(*counts);
   std::vector<protocol::SyncGroupRequest::SyncGroupRequestAssignment> assignments;
   const auto assigned = options_.assignor == Assignor::range
-                            ? assign_ranges(std::move(subscribers), partition_counts_)
-                            : assign_cooperatively(std::move(subscribers), partition_counts_);
+                            ? assign_ranges(subscribers, partition_counts_)
+                            : assign_cooperatively(subscribers, partition_counts_);
+  const std::set<std::string> revoking = revoking_static_members(subscribers, assigned);
   for (const auto& [member_id, partitions] : assigned) {
     auto& assignment = assignments.emplace_back();
     assignment.member_id = member_id;
-    assignment.assignment = encode_assignment(partitions);
+    assignment.assignment = encode_assignment(partitions, revoking.contains(member_id));
   }
   co_return assignments;
 }
@@ -177,6 +191,7 @@ Task<protocol::SyncGroupResponse> GroupMember::sync_group(MemberOverrides overri
   Result<std::vector<TopicPartition>> partitions = decode_assignment(response->assignment);
   if (!partitions) co_return partitions.error();
   assignment_ = std::move(partitions).value();
+  must_rejoin_ = assignment_asks_to_rejoin(response->assignment);
   co_return response;
 }
 

@@ -93,6 +93,8 @@ class GroupMember {
   const std::string& member_id() const { return member_id_; }
   std::int32_t generation() const { return generation_; }
   const std::vector<TopicPartition>& assignment() const { return assignment_; }
+  // Whether the last assignment needs a follow-up rebalance, which this member has to start.
+  bool must_rejoin() const { return must_rejoin_; }
   bool is_leader() const { return !member_id_.empty() && member_id_ == leader_id_; }
   // What the member says that it owns when it joins; only a cooperative assignor looks at it.
   void set_owned(std::vector<TopicPartition> owned) { owned_ = std::move(owned); }
@@ -110,6 +112,7 @@ class GroupMember {
   std::string member_id_;
   std::string leader_id_;
   bool skips_assignment_ = false;
+  bool must_rejoin_ = false;
   std::vector<protocol::JoinGroupResponse::JoinGroupResponseMember> members_;  // of the leader
   std::map<std::string, int> partition_counts_;  // by topic, as the leader has assigned them
   std::vector<TopicPartition> assignment_;

@@ -27,7 +27,7 @@ asio::awaitable<void> beat(MembershipPointer state, std::shared_ptr<Event> is_ov
     const Instant next = state->cluster.clock().now() + state->options.heartbeat_interval;
     const bool is_done = co_await wait_until(*is_over, state->cluster.clock(), next);
     if (is_done) co_return;
-    co_await keep_alive(state);
+    if (!state->is_poll_overdue()) co_await keep_alive(state);
   }
 }
 
@@ -50,6 +50,24 @@ asio::awaitable<void> run_callback(MembershipPointer state, PartitionsCallback c
 }
 
 }  // namespace
+
+void MembershipState::grant(const std::string& member_id, std::int32_t generation,
+                            const std::vector<TopicPartition>& assignment) {
+  if (member_id != shown.member_id) granted.clear();
+  shown.member_id = member_id;
+  newest_generation = generation;
+  for (const TopicPartition& it : assignment) granted[it] = generation;
+  update_shown_generation();
+}
+
+void MembershipState::update_shown_generation() {
+  shown.generation = newest_generation;
+  for (const TopicPartition& it : owned) {
+    const auto found = granted.find(it);
+    shown.generation =
+        std::min(shown.generation, found == granted.end() ? unknown_generation : found->second);
+  }
+}
 
 asio::awaitable<void> run_with_heartbeats(MembershipPointer state,
                                           std::function<asio::awaitable<void>()> task,
@@ -77,8 +95,11 @@ asio::awaitable<void> call_back(MembershipPointer state, PartitionsCallback call
 }
 
 asio::awaitable<void> pause(MembershipPointer state, Duration duration) {
-  const Instant until = state->cluster.clock().now() + duration;
-  co_await wait_until(*state->stopping, state->cluster.clock(), until);
+  do {
+    const Instant until = state->cluster.clock().now() + duration;
+    co_await wait_until(*state->stopping, state->cluster.clock(), until);
+    duration = state->options.heartbeat_interval;
+  } while (state->is_poll_overdue() && !state->is_stopping);
 }
 
 asio::awaitable<void> lose_all(MembershipPointer state) {
@@ -108,6 +129,7 @@ Task<void> GroupMembership::run() {
   const MembershipPointer state = state_;
   state->stopping = std::make_unique<Event>(co_await asio::this_coro::executor);
   if (state->is_stopping) state->stopping->set();
+  poll();
   Result<void> ended;
   if (state->options.protocol == GroupProtocol::consumer)
     ended = co_await run_consumer(state);
@@ -125,6 +147,15 @@ void GroupMembership::stop() {
 
 GroupMetadata GroupMembership::metadata() const {
   return state_->shown;
+}
+GroupMetadata GroupMembership::metadata_for(const TopicPartition& partition) const {
+  GroupMetadata metadata = state_->shown;
+  const auto found = state_->granted.find(partition);
+  metadata.generation = found == state_->granted.end() ? unknown_generation : found->second;
+  return metadata;
+}
+void GroupMembership::poll() {
+  state_->polled_at = state_->cluster.clock().now();
 }
 const std::vector<TopicPartition>& GroupMembership::owned() const {
   return state_->owned;

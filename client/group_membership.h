@@ -27,7 +27,7 @@ using PartitionsCallback = std::function<asio::awaitable<void>(std::vector<Topic
 
 struct RebalanceCallbacks {
   PartitionsCallback on_assigned;  // they are ours
-  PartitionsCallback on_revoked;   // we give them up; until it has ended nobody else gets them
+  PartitionsCallback on_revoked;   // we give them up; the rebalance waits for it
   PartitionsCallback on_lost;      // the group has thrown us out: they may be another's already
 };
 
@@ -42,6 +42,10 @@ struct GroupMembershipOptions {
   Duration retry_backoff = milliseconds(100);
   // Of the member id of the consumer protocol; nothing: it is like no other.
   std::optional<std::uint64_t> seed = std::nullopt;
+  // As max.poll.interval.ms. When poll() has not been called for this long, heartbeats stop, so the
+  // session expires and the partitions move. After the next poll() the member gets on_lost and
+  // rejoins. Unset: heartbeats continue as long as the executor runs.
+  std::optional<Duration> max_poll_interval = std::nullopt;
 };
 
 struct MembershipState;
@@ -61,9 +65,16 @@ class GroupMembership {
   Task<void> run();
   void stop();
 
-  // For each commit: the generation (or member epoch) that covers what is owned, and, inside
-  // on_revoked, what is given up. By then an eager or consumer rebalance has only begun, and the
-  // old one holds; a cooperative one is over, and it is the new one.
+  // Reports that the application is making progress; see max_poll_interval.
+  void poll();
+
+  // The metadata for a commit on that partition: the newest generation (or member epoch) whose
+  // assignment gave it to this member. Inside on_revoked that generation is still current in an
+  // eager or consumer rebalance. In a cooperative one it is over, and the commit is fenced: the
+  // group leader may have reassigned the partition already.
+  GroupMetadata metadata_for(const TopicPartition& partition) const;
+  // The same for all owned partitions together, including those that are being revoked. During a
+  // cooperative on_revoked it therefore fences the partitions that stay as well.
   GroupMetadata metadata() const;
   const std::vector<TopicPartition>& owned() const;
   // How often the group has been joined.

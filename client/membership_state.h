@@ -2,6 +2,7 @@
 // heartbeats.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -35,6 +36,20 @@ struct MembershipState {
   bool fresh_lookup = false;      // the last answer was none of the coordinator's
   std::optional<Error> failure;   // of a callback
   int joins = 0;
+  // For each partition, the newest generation whose assignment contained it.
+  std::map<TopicPartition, std::int32_t> granted;
+  std::int32_t newest_generation = unknown_generation;
+  Instant polled_at{};
+
+  // Records the assignment of a generation.
+  void grant(const std::string& member_id, std::int32_t generation,
+             const std::vector<TopicPartition>& assignment);
+  // Shows the newest generation that covers every owned partition. Call it when `owned` shrinks.
+  void update_shown_generation();
+  bool is_poll_overdue() const {
+    return options.max_poll_interval &&
+           cluster.clock().now() > polled_at + *options.max_poll_interval;
+  }
 
   void stop() {
     is_stopping = true;
@@ -44,7 +59,8 @@ struct MembershipState {
     fresh_lookup = protocol::reaction_of(code) == protocol::Reaction::find_coordinator;
   }
   void show_nothing() {
-    shown.generation = unknown_generation;
+    shown.generation = newest_generation = unknown_generation;
+    granted.clear();
     shown.member_id.clear();
   }
 };
@@ -63,7 +79,7 @@ asio::awaitable<void> run_with_heartbeats(MembershipPointer state,
 // failure, and its end.
 asio::awaitable<void> call_back(MembershipPointer state, PartitionsCallback callback,
                                 std::vector<TopicPartition> partitions, KeepAlive keep_alive);
-// Sleeps, but not past stop().
+// Sleeps, and goes on sleeping while poll() is overdue, but not past stop().
 asio::awaitable<void> pause(MembershipPointer state, Duration duration);
 // Everything owned is another's: on_lost, without heartbeats.
 asio::awaitable<void> lose_all(MembershipPointer state);

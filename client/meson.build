@@ -23,6 +23,7 @@ client_sources = files(
   'transactional_producer.cc',
   'transactional_session.cc',
   'visible_records.cc',
+  'group/consumer_member.cc',
   'group_member.cc',
   'group_membership.cc',
   'group_offsets.cc',

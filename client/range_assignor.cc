@@ -16,6 +16,7 @@ using protocol::ConsumerProtocolAssignment;
 using protocol::ConsumerProtocolSubscription;
 
 constexpr int consumer_protocol_version = 3;
+constexpr std::string_view rejoin_user_data = "fencepost.rejoin";
 
 template <class Message>
 SharedBytes encode(const Message& message) {
@@ -87,6 +88,13 @@ SharedBytes encode_subscription(const std::vector<std::string>& topics,
   subscription.topics = topics;
   append_by_topic(owned, &subscription.owned_partitions);
   subscription.generation_id = generation;
+  // Java 2.8 to 3.3 reads the generation from here. Without it, such a leader ignores what the
+  // member owns and reassigns it at once.
+  if (generation >= 0) {
+    protocol::Writer user_data;
+    user_data.int32(generation);
+    subscription.user_data = user_data.finish().flatten();
+  }
   return encode(subscription);
 }
 
@@ -99,13 +107,23 @@ Result<Subscriber> decode_subscription(const SharedBytes& bytes) {
     for (const std::int32_t partition : topic.partitions)
       subscriber.owned.push_back(TopicPartition{topic.topic, partition});
   subscriber.generation = subscription->generation_id;
+  // Before version 2, sticky assignors put the generation at the end of the user data.
+  const auto& user_data = subscription->user_data;
+  if (subscriber.generation < 0 && user_data && user_data->size() >= sizeof(std::int32_t))
+    subscriber.generation = load_big_endian<std::int32_t>(user_data->view().last<4>().data());
   return subscriber;
 }
 
-SharedBytes encode_assignment(const std::vector<TopicPartition>& partitions) {
+SharedBytes encode_assignment(const std::vector<TopicPartition>& partitions, bool asks_to_rejoin) {
   ConsumerProtocolAssignment assignment;
+  if (asks_to_rejoin) assignment.user_data = SharedBytes::copy_of(rejoin_user_data);
   append_by_topic(partitions, &assignment.assigned_partitions);
   return encode(assignment);
+}
+
+bool assignment_asks_to_rejoin(const SharedBytes& bytes) {
+  const Result<ConsumerProtocolAssignment> assignment = decode<ConsumerProtocolAssignment>(bytes);
+  return assignment && assignment->user_data && assignment->user_data->text() == rejoin_user_data;
 }
 
 Result<std::vector<TopicPartition>> decode_assignment(const SharedBytes& bytes) {

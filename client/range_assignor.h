@@ -33,7 +33,10 @@ SharedBytes encode_subscription(const std::vector<std::string>& topics,
                                 std::int32_t generation = -1);
 // What a member subscribes to and owns; who it is comes from elsewhere.
 Result<Subscriber> decode_subscription(const SharedBytes& bytes);
-SharedBytes encode_assignment(const std::vector<TopicPartition>& partitions);
+// `asks_to_rejoin` goes into the user data, which other clients' members ignore.
+SharedBytes encode_assignment(const std::vector<TopicPartition>& partitions,
+                              bool asks_to_rejoin = false);
+bool assignment_asks_to_rejoin(const SharedBytes& bytes);
 // No bytes are an empty assignment.
 Result<std::vector<TopicPartition>> decode_assignment(const SharedBytes& bytes);
 

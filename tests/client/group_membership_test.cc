@@ -466,3 +466,83 @@ TEST_CASE("Of two who claim a partition the newer generation owns it", "[client]
   CHECK(assigned.at("a") == std::vector<TopicPartition>{{"t", 0}});
   CHECK(assigned.at("b") == std::vector<TopicPartition>{{"t", 1}});
 }
+
+TEST_CASE("A subscription carries its generation where Java 2.8 to 3.3 reads it",
+          "[client][membership]") {
+  const std::string topics = "00000001000174";
+  const std::string user_data = "0000000400000007";
+  CHECK(to_hex(encode_subscription({"t"}, {}, 7).view()).starts_with("0003" + topics + user_data));
+  const ByteVector version_1{0, 1, 0, 0, 0, 0, 0, 0, 0, 4, 0, 0, 0, 7, 0, 0, 0, 0};
+  CHECK(decode_subscription(SharedBytes(version_1))->generation == 7);
+}
+
+TEST_CASE("A revoked partition keeps the generation that last assigned it",
+          "[client][membership]") {
+  MembershipWorld world;
+  GroupDriver one(world, world.owners, "one", GroupProtocol::cooperative);
+  one.start();
+  world.wait(3);
+  std::vector<std::int32_t> shown;
+  one.on_revoked = [&](auto) {
+    shown = {one.membership->metadata_for({"in", 0}).generation,
+             one.membership->metadata_for({"in", 2}).generation,
+             one.membership->metadata().generation};
+    return world.world->clock().sleep_until(world.now());
+  };
+  GroupDriver two(world, world.owners, "two", GroupProtocol::cooperative);
+  two.start();
+  world.wait(20);
+  CHECK(shown == std::vector<std::int32_t>{2, 1, 1});
+  CHECK(one.membership->metadata().generation == 3);
+  CHECK(one.membership->metadata_for({"in", 2}).generation == 1);
+  CHECK(two.membership->metadata_for({"in", 0}).generation == unknown_generation);
+  one.stop_and_wait();
+  two.stop_and_wait();
+}
+
+TEST_CASE("A member that stops polling loses its partitions until it polls again",
+          "[client][membership]") {
+  GroupMembershipOptions options{.member = {"g", {"in"}}, .protocol = any_protocol(), .seed = 1};
+  options.max_poll_interval = std::chrono::seconds(20);
+  const bool is_stuck_in_callback = GENERATE(false, true);
+  MembershipWorld world;
+  const Instant stuck_until = world.now() + std::chrono::seconds(is_stuck_in_callback ? 180 : 0);
+  RebalanceCallbacks callbacks;
+  callbacks.on_assigned = [&](auto) { return world.world->clock().sleep_until(stuck_until); };
+  GroupMembership member(world.client, options, callbacks);
+  const auto running = world.start(member.run());
+  const auto members_after_90s = [&](bool polls) {
+    for (int i = 0; i < 9; ++i) {
+      if (polls) member.poll();
+      world.wait(10);
+    }
+    return world.brokers().groups().at(0).members.size();
+  };
+  CHECK(members_after_90s(true) == 1);
+  CHECK(members_after_90s(false) == 0);
+  CHECK(members_after_90s(true) == 1);
+  CHECK(member.joins() == 2);
+  member.stop();
+  CHECK(world.finish(running).ok());
+}
+
+TEST_CASE("A static member that restarted during a revocation left the partition unassigned",
+          "[client][membership]") {
+  MembershipWorld world;
+  GroupDriver one(world, world.owners, "one", GroupProtocol::cooperative, "a");
+  one.on_revoked = [&](auto) {
+    one.membership->stop();
+    return world.world->clock().sleep_until(world.now());
+  };
+  one.start();
+  world.wait(3);
+  GroupDriver two(world, world.owners, "two", GroupProtocol::cooperative, "b");
+  two.start();
+  REQUIRE(world.finish(one.running).ok());
+  GroupDriver restarted(world, world.owners, "restarted", GroupProtocol::cooperative, "a");
+  restarted.start();
+  world.wait(20);
+  CHECK(restarted.owned() + two.owned() == 3);
+  restarted.stop_and_wait();
+  two.stop_and_wait();
+}

@@ -65,7 +65,8 @@ asio::awaitable<void> sleep_then_release(Process* process, Duration how_long,
 
 }  // namespace
 
-TEST_CASE("The last commit inside the revoke callback is committed", "[claims][protocol]") {
+TEST_CASE("The last commit inside the revoke callback is fenced only if it is cooperative",
+          "[claims][protocol]") {
   const Place place = GENERATE(from_range(tests::places()));
   CAPTURE(place);
   Rebalance rebalance(place);
@@ -74,8 +75,13 @@ TEST_CASE("The last commit inside the revoke callback is committed", "[claims][p
   if (place.protocol == GroupProtocol::eager) CHECK(rebalance.one.given_up.size() == 3);
   for (const auto& [partition, outcome] : rebalance.one.given_up) {
     CAPTURE(partition, outcome.text);
-    CHECK(outcome.status == WriteStatus::committed);
-    CHECK(rebalance.world.group_offset(partition) == progress);
+    if (place.protocol == GroupProtocol::cooperative) {
+      CHECK(outcome.error_code == ErrorCode::illegal_generation);
+      CHECK(rebalance.world.group_offset(partition) == 0);
+    } else {
+      CHECK(outcome.status == WriteStatus::committed);
+      CHECK(rebalance.world.group_offset(partition) == progress);
+    }
     CHECK(rebalance.world.nothing_stays_open(partition));
   }
   rebalance.end();
