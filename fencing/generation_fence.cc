@@ -36,21 +36,50 @@ FenceVerdict verdict_of(ErrorCode code) {
   }
 }
 
+namespace {
+
+FenceVerdict check_generation(const client::GroupMetadata& shown) {
+  return {shown.generation < 0 ? FenceOutcome::unknown_generation : FenceOutcome::accepted};
+}
+
+}  // namespace
+
 FenceVerdict GenerationFence::check() const {
-  FenceVerdict verdict;
-  if (live_().generation < 0) verdict.outcome = FenceOutcome::unknown_generation;
-  return verdict;
+  return check_generation(live_());
+}
+
+asio::awaitable<FencedBegin> GenerationFence::begin(client::TransactionalProducer& producer,
+                                                    std::vector<client::CommittedOffset> offsets) {
+  FencedBegin begun;
+  begun.shown = live_();
+  begun.verdict = check_generation(begun.shown);
+  if (begun.verdict.outcome != FenceOutcome::accepted) {
+    begun.outcome.verdict = client::Verdict::abort;
+    begun.outcome.text = "the member of group " + begun.shown.group_id +
+                         " has no generation: it has not joined, or was thrown out";
+    co_return begun;
+  }
+  begun.outcome = co_await producer.begin();
+  if (begun.outcome.ok())
+    begun.outcome = co_await producer.commit_offsets(begun.shown, std::move(offsets));
+  begun.verdict = verdict_of(begun.outcome.error_code);
+  if (!begun.outcome.ok() && begun.verdict.outcome == FenceOutcome::accepted)
+    begun.verdict.outcome = FenceOutcome::refused;
+  co_return begun;
+}
+
+bool GenerationFence::has_newer_generation(const FencedBegin& refused) const {
+  const ErrorCode code = refused.verdict.error_code;
+  return (code == ErrorCode::illegal_generation || code == ErrorCode::stale_member_epoch) &&
+         live_().generation != refused.shown.generation;
 }
 
 client::Task<FenceVerdict> GenerationFence::commit(client::TransactionalSession& session,
                                                    std::vector<client::CommittedOffset> offsets,
                                                    client::ProducerOverrides overrides) {
   client::GroupMetadata shown = live_();
-  FenceVerdict verdict;
-  if (shown.generation < 0) {
-    verdict.outcome = FenceOutcome::unknown_generation;
-    co_return verdict;
-  }
+  const FenceVerdict verdict = check_generation(shown);
+  if (verdict.outcome != FenceOutcome::accepted) co_return verdict;
   Result<protocol::TxnOffsetCommitResponse> response =
       co_await session.txn_offset_commit(std::move(shown), std::move(offsets), overrides);
   if (!response) co_return response.error();

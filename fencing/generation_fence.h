@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "client/group_metadata.h"
+#include "client/transactional_producer.h"
 #include "client/transactional_session.h"
 #include "protocol/error_code.h"
 
@@ -32,6 +33,13 @@ struct FenceVerdict {
 // that is gone with its last member, GROUP_ID_NOT_FOUND are `fenced`.
 FenceVerdict verdict_of(protocol::ErrorCode code);
 
+// How a fenced transaction began.
+struct FencedBegin {
+  FenceVerdict verdict;
+  client::ProducerOutcome outcome;  // ok: the transaction is open, with the offsets staged
+  client::GroupMetadata shown;
+};
+
 class GenerationFence {
  public:
   // Asked for each commit: a copy kept from earlier would be the stale token that the fence is for.
@@ -46,6 +54,13 @@ class GenerationFence {
   client::Task<FenceVerdict> commit(client::TransactionalSession& session,
                                     std::vector<client::CommittedOffset> offsets,
                                     client::ProducerOverrides overrides = {});
+  // Begins a transaction and stages the offsets in it, with the producer's retries. With an unknown
+  // generation nothing is begun. After another failure, abort if the producer is in a transaction.
+  asio::awaitable<FencedBegin> begin(client::TransactionalProducer& producer,
+                                     std::vector<client::CommittedOffset> offsets);
+  // Whether the group refused only because a rebalance overtook the request, and the member holds a
+  // newer generation for a retry.
+  bool has_newer_generation(const FencedBegin& refused) const;
 
  private:
   LiveMetadata live_;

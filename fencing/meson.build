@@ -5,15 +5,25 @@ fencing_lib = static_library('fencing', files(
   'partition_owner.cc',
   'recover_snapshots.cc',
   'snapshot_writer.cc',
+  'stored_positions.cc',
+  'takeover.cc',
+  'topic_check.cc',
+  'processor.cc',
+  'processor/async_processor.cc',
+  'processor/fenced_store.cc',
+  'processor/partition_task.cc',
+  'processor/plain_store.cc',
+  'processor/settings.cc',
+  'processor/state_store.cc',
+  'processor/state_table.cc',
 ), dependencies: [client])
 fencing = declare_dependency(link_with: fencing_lib, dependencies: [client])
 
-# The example service; the worker of the tools runs it.
+# The fold of `fencepost worker`.
 fencing_example_lib = static_library('fencing_example', files(
-  'example/fenced_store.cc',
-  'example/partition_service.cc',
-  'example/plain_store.cc',
+  'example/adapters.cc',
   'example/tally.cc',
-  'example/worker.cc',
 ), dependencies: [fencing])
 fencing_example = declare_dependency(link_with: fencing_example_lib, dependencies: [fencing])
+
+fencing_service = executable('service', 'example/service.cc', dependencies: [fencing])

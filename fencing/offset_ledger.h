@@ -30,7 +30,9 @@ struct InputPosition {
 
 class OffsetLedger {
  public:
-  explicit OffsetLedger(InputPosition assigned) : committed_(assigned) {}
+  // `is_committed` false: the group has another offset, or none.
+  explicit OffsetLedger(InputPosition assigned, bool is_committed = true)
+      : committed_(assigned), is_group_ahead_(!is_committed) {}
 
   // A write begins; its number, counted from 1.
   std::int64_t begin_write() { return ++last_write_; }

@@ -2,16 +2,13 @@
 // could still commit in between.
 #include "fencing/partition_owner.h"
 
-#include "client/explained.h"
-#include "client/reader.h"
-#include "client/retry.h"
+#include "fencing/takeover.h"
 
 namespace fencepost::fencing {
 
 namespace {
 
 using client::Task;
-using protocol::ErrorCode;
 
 client::TransactionalProducerOptions producer_options(const PartitionOwnerOptions& options) {
   client::TransactionalProducerOptions producer;
@@ -19,23 +16,6 @@ client::TransactionalProducerOptions producer_options(const PartitionOwnerOption
   producer.transaction_timeout = options.transaction_timeout;
   producer.pipeline = options.pipeline;
   return producer;
-}
-
-Task<protocol::OffsetFetchResponse> fetch_once(client::GroupMember* group,
-                                               const PartitionOwnerOptions* options,
-                                               bool* is_warned, bool fresh) {
-  client::MemberOverrides overrides;
-  overrides.call.fresh_lookup = fresh;
-  std::vector<TopicPartition> partitions(1, options->input);
-  Result<protocol::OffsetFetchResponse> fetched =
-      co_await group->offset_fetch(std::move(partitions), true, overrides);
-  const bool is_pending =
-      fetched.ok() && client::first_error(*fetched) == ErrorCode::unstable_offset_commit;
-  if (is_pending && options->recovery.on_warning && !std::exchange(*is_warned, true))
-    options->recovery.on_warning("an open transaction holds the offset of group " +
-                                 options->group_id + " on " + to_string(options->input) +
-                                 ": reading has to wait for its end");
-  co_return fetched;
 }
 
 // A leader that was cut off answers readers as before, and lacks what its successor has taken
@@ -47,7 +27,7 @@ asio::awaitable<client::ProducerOutcome> find_true_leader(client::TransactionalP
   if (!begun.ok()) co_return begun;
   protocol::NewRecord record;
   record.timestamp = protocol::no_timestamp;
-  record.key = SharedBytes::copy_of("");  // compacted topics take none without a key
+  record.key = SharedBytes::copy_of(takeover_probe_key);
   producer.append(options.snapshots, std::move(record));
   client::ProducerOutcome written = co_await producer.flush();
   client::ProducerOutcome ended = co_await producer.init(options.recovery.should_stop);
@@ -74,40 +54,6 @@ PartitionOwner::PartitionOwner(asio::any_io_executor executor, client::ClusterCl
   };
 }
 
-Task<InputPosition> committed_offset(client::ClusterClient& cluster,
-                                     const PartitionOwnerOptions& options) {
-  // Topic ids are known only to who has looked the topic up.
-  Result<std::shared_ptr<client::Connection>> leader = co_await cluster.leader_of(options.input);
-  if (!leader) co_return leader.error();
-  client::GroupMemberOptions group_options;
-  group_options.group_id = options.group_id;
-  client::GroupMember group(cluster, std::move(group_options));
-  client::RetryPolicy policy;
-  policy.time_max = options.recovery.stall_timeout;
-  policy.backoff_first = milliseconds(5);
-  policy.repeat_unknown_outcome = true;
-  policy.should_stop = options.recovery.should_stop;
-  bool is_warned = false;
-  client::Attempt<protocol::OffsetFetchResponse> attempt = [&](bool fresh) {
-    return fetch_once(&group, &options, &is_warned, fresh);
-  };
-  Result<protocol::OffsetFetchResponse> fetched =
-      co_await client::run_with_retries(cluster.clock(), policy, options.pipeline.seed, attempt);
-  if (!fetched) co_return fetched.error();
-  const ErrorCode code = client::first_error(*fetched);
-  if (code != ErrorCode::none)
-    co_return client::error_of(
-        "OffsetFetch of group " + options.group_id + " on " + to_string(options.input), code);
-  for (const client::FetchedOffset& it : client::fetched_offsets(*fetched))
-    if (it.partition == options.input && it.offset >= 0)
-      co_return InputPosition(it.offset, it.leader_epoch);
-  Result<std::int64_t> start = co_await client::list_offset_within(
-      cluster, options.input, client::earliest_timestamp, client::IsolationLevel::read_uncommitted,
-      options.recovery.stall_timeout, options.recovery.should_stop);
-  if (!start) co_return start.error();
-  co_return InputPosition(*start);
-}
-
 Task<TakenOver> PartitionOwner::take_over() {
   const Error given_up{ErrorKind::closed,
                        to_string(options_.snapshots) + " was given up before it was taken over"};
@@ -120,6 +66,8 @@ Task<TakenOver> PartitionOwner::take_over() {
     writer.snapshots = options_.snapshots;
     writer.input = options_.input;
     writer.assigned = taken->position;
+    writer.is_assigned_committed = !taken->needs_commit;
+    writer.offset_metadata = to_offset_metadata(taken->topic_ids);
     writer.cap = options_.cap;
     writer.commit_interval = options_.commit_interval;
     writer_ = std::make_unique<SnapshotWriter>(executor_, cluster_.clock(), producer_, live_,
@@ -132,14 +80,9 @@ Task<TakenOver> PartitionOwner::take_over() {
 Task<TakenOver> PartitionOwner::fence_and_read() {
   client::ProducerOutcome taken = co_await producer_.init(options_.recovery.should_stop);
   if (!taken.ok()) co_return client::error_of(taken);
-  Result<InputPosition> committed = co_await committed_offset(cluster_, options_);
-  if (!committed) co_return committed.error();
   taken = co_await find_true_leader(producer_, options_);
   if (!taken.ok()) co_return client::error_of(taken);
-  Result<Recovery> recovery =
-      co_await recover_snapshots(cluster_, options_.snapshots, options_.recovery);
-  if (!recovery) co_return recovery.error();
-  co_return TakenOver{std::move(recovery).value(), *committed};
+  co_return co_await read_partition_state(cluster_, options_);
 }
 
 SnapshotWriter& PartitionOwner::writer() {
@@ -155,7 +98,10 @@ asio::awaitable<void> PartitionOwner::end_takeover() {
 
 asio::awaitable<WriteOutcome> PartitionOwner::release() {
   co_await end_takeover();
-  if (writer_ == nullptr) co_return WriteOutcome();
+  if (writer_ == nullptr) {
+    co_await abandon();
+    co_return WriteOutcome();
+  }
   writer_->close();
   // More may be queued than one transaction takes: the last offset covers all of it.
   co_await writer_->wait_until_idle();
@@ -166,9 +112,10 @@ asio::awaitable<WriteOutcome> PartitionOwner::release() {
 
 asio::awaitable<void> PartitionOwner::abandon() {
   co_await end_takeover();
-  if (writer_ == nullptr) co_return;
-  writer_->close();
-  co_await writer_->wait_until_idle();
+  if (writer_ != nullptr) {
+    writer_->close();
+    co_await writer_->wait_until_idle();
+  }
   co_await producer_.shut_down();
 }
 

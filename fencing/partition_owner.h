@@ -9,6 +9,7 @@
 #include "client/event.h"
 #include "client/group_member.h"
 #include "fencing/recover_snapshots.h"
+#include "fencing/safety_policy.h"
 #include "fencing/snapshot_writer.h"
 
 namespace fencepost::fencing {
@@ -26,6 +27,10 @@ struct PartitionOwnerOptions {
   // Its should_stop and on_warning are of the whole takeover.
   [[no_unique_address]] RecoveryOptions recovery = {};
   client::PipelineOptions pipeline = {};
+  // Warnings go to recovery.on_warning, or to standard error without one.
+  SafetyPolicy safety = warn_only;
+  bool starts_at_end = false;  // of the input, when there are neither snapshots nor an offset
+  Uuid last_input_id = {};     // from an earlier takeover; used when no topic id is stored
 };
 
 struct TakenOver {
@@ -34,6 +39,10 @@ struct TakenOver {
   // interval: each has to hold the offset of its last event, and events up to that one are skipped.
   // PartitionReader::seek() takes both of its parts, and sees by them what is gone.
   InputPosition position = 0;
+  TopicIds topic_ids = {};
+  // Offsets that the snapshots hold belong to a deleted topic: do not skip events by them.
+  bool is_input_recreated = false;
+  bool needs_commit = false;  // the group's offset differs in its position or topic ids
 };
 
 std::string transactional_id_of(const PartitionOwnerOptions& options);
@@ -51,10 +60,12 @@ class PartitionOwner {
   PartitionOwner(asio::any_io_executor executor, client::ClusterClient& cluster,
                  GenerationFence::LiveMetadata live, PartitionOwnerOptions options);
 
-  // In this order: InitProducerId, which ends the last owner's transaction; committed_offset(); a
-  // record that is aborted, to be sure of the leader; the snapshots up to the high watermark.
+  // In this order: InitProducerId, which ends the last owner's transaction; an aborted record
+  // with takeover_probe_key, which confirms the leader; the group's offset; the snapshots up to the
+  // high watermark.
   // Errors: those of recover_snapshots() and of a call; refused and stalled also of the producer
-  // and the offset; closed when the partition was given up meanwhile. Nothing is owned then.
+  // and the offset, and by the safety policy; closed when the partition was given up meanwhile.
+  // Nothing is owned then.
   client::Task<TakenOver> take_over();
 
   // After take_over().
@@ -64,7 +75,7 @@ class PartitionOwner {
   // group's generation stays valid, and would let a takeover that ends later write. Lets queued
   // writes finish, commits the last offset and closes the writer. After it no transaction of ours
   // is open, unless the outcome is unknown.
-  asio::awaitable<WriteOutcome> release();
+  [[nodiscard]] asio::awaitable<WriteOutcome> release();
   // The same when the partition is somebody else's already: nothing more is committed.
   asio::awaitable<void> abandon();
 

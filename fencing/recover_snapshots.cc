@@ -108,7 +108,7 @@ asio::awaitable<Error> diagnose(ClusterClient& cluster, TopicPartition partition
   if (end->error_code != ErrorCode::none)
     co_return stalled("the leader answers " + to_string(end->error_code));
   if (end->offset < target)
-    co_return Error{ErrorKind::malformed, "the log ends at " + std::to_string(end->offset) +
+    co_return Error{ErrorKind::truncated, "the log ends at " + std::to_string(end->offset) +
                                               ", below the target: it was truncated"};
   if (problem.has_value()) co_return stalled("the last fetch failed: " + problem->text);
   Result<std::string> open = co_await describe_open_transaction(cluster, std::move(partition));
@@ -154,37 +154,59 @@ void warn(const RecoveryOptions& options, const TopicPartition& partition,
                      std::to_string(recovery.last_stable_offset));
 }
 
-void apply(std::vector<protocol::Record> records, Recovery* recovery) {
-  for (protocol::Record& record : records) {
+Result<void> apply(const std::vector<protocol::Record>& records, const RecoveryOptions& options,
+                   Recovery* recovery) {
+  for (const protocol::Record& record : records) {
     ++recovery->records_read;
+    if (options.on_record) {
+      options.on_record(record);
+      continue;
+    }
     const std::string key(record.key.has_value() ? record.key->text() : std::string_view());
+    // A slice would keep its whole Fetch response in memory.
     if (record.value.has_value())
-      recovery->snapshots[key] = *record.value;
+      recovery->snapshots[key] = SharedBytes::copy_of(record.value->view());
     else
       recovery->snapshots.erase(key);
   }
+  const auto newest = std::find_if(records.rbegin(), records.rend(), has_source);
+  if (newest == records.rend()) return {};
+  const Result<SnapshotSource> source = source_of(*newest);
+  if (!source) return source.error();
+  recovery->newest_source = *source;
+  return {};
 }
 
 // What an answer changes.
-void take_answer(Result<client::Fetched> fetched, Progress* progress) {
+void take_answer(Result<client::Fetched> fetched, const RecoveryOptions& options,
+                 Progress* progress) {
   progress->problem.reset();
   if (!fetched) {
     progress->problem = fetched.error();
     progress->is_over = !is_retriable(fetched.error());
   } else if (fetched->truncation.has_value()) {
     progress->problem =
-        Error{ErrorKind::malformed, "the log was truncated: " + to_string(*fetched->truncation)};
+        Error{ErrorKind::truncated, "the log was truncated: " + to_string(*fetched->truncation)};
+    progress->is_over = true;
+  } else if (fetched->error_code == ErrorCode::offset_out_of_range) {
+    progress->problem =
+        Error{ErrorKind::truncated, "the log was truncated: Fetch returns OFFSET_OUT_OF_RANGE"};
     progress->is_over = true;
   } else if (fetched->error_code != ErrorCode::none) {
     progress->problem = client::error_of("Fetch", fetched->error_code);
     progress->is_over = !protocol::is_retriable(fetched->error_code);
   } else {
+    if (const Result<void> applied = apply(fetched->records, options, &progress->recovery);
+        !applied) {
+      progress->problem = applied.error();
+      progress->is_over = true;
+      return;
+    }
     progress->recovery.position = fetched->position;
     // Compaction removes a record only for a newer one of its key, below the last stable offset of
     // that time. So whatever was gone when this answer was made has its successor below the one
     // that the answer tells.
     progress->end = std::max(progress->end, fetched->last_stable_offset);
-    apply(std::move(fetched->records), &progress->recovery);
   }
 }
 
@@ -236,7 +258,7 @@ Task<Recovery> recover_snapshots(ClusterClient& cluster, TopicPartition partitio
     const std::int64_t before = recovery.position;
     const Instant asked = clock.now();
     Result<client::Fetched> fetched = co_await reader.poll();
-    take_answer(std::move(fetched), &progress);
+    take_answer(std::move(fetched), options, &progress);
     if (progress.is_over) continue;
     if (recovery.position > before) {
       progress.stall_deadline = clock.now() + options.stall_timeout;

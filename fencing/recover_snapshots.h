@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "client/cluster_client.h"
+#include "fencing/stored_positions.h"
 #include "protocol/base/bytes.h"
 
 namespace fencepost::fencing {
@@ -41,6 +42,8 @@ struct RecoveryOptions {
   [[no_unique_address]] std::function<bool()> should_stop = {};
   // At the start and after each advance.
   [[no_unique_address]] std::function<void(const RecoveryProgress&)> on_progress = {};
+  // If set, it gets every committed record in log order, and Recovery::snapshots stays empty.
+  [[no_unique_address]] std::function<void(const protocol::Record&)> on_record = {};
 };
 
 struct Recovery {
@@ -52,6 +55,7 @@ struct Recovery {
   // the recovery had to wait for its end.
   std::int64_t last_stable_offset = 0;
   std::int64_t records_read = 0;
+  std::optional<SnapshotSource> newest_source = {};  // of the last record that has one
   bool had_to_wait() const { return target > last_stable_offset; }
 };
 
@@ -60,7 +64,7 @@ struct Recovery {
 // was read has its successor there. Asks the leader that the cluster client knows: who must miss
 // nothing although that one may be cut off writes first, as PartitionOwner does. Fails loudly
 // rather than return less. Errors, whose text says how far it came:
-//   malformed  the log ends below the target, or has lost what was read already: what was promised
+//   truncated  the log ends below the target, or has lost what was read already: what was promised
 //              is gone, waiting does not help
 //   stalled    no advance for the stall timeout, and why: whose transaction is open (producer id,
 //              transactional.id and age, where the cluster tells), or that nobody answers; that the

@@ -37,6 +37,8 @@ struct Waiter {
   std::optional<Snapshot> snapshot;  // nothing: only the offset
   std::int64_t write = 0;            // its number
   std::optional<WriteOutcome> outcome;
+  std::vector<protocol::NewRecord> records;  // of a checkpoint
+  std::optional<InputPosition> covered;      // by these records
 };
 
 using Waiters = std::vector<std::shared_ptr<Waiter>>;
@@ -99,9 +101,9 @@ struct SnapshotWriter::State {
       : executor(running_on),
         clock(used_clock),
         producer(used_producer),
-        live(std::move(live_metadata)),
+        fence(std::move(live_metadata)),
         options(std::move(chosen)),
-        ledger(options.assigned),
+        ledger(options.assigned, options.is_assigned_committed),
         moved_at(clock.now()),
         idle(running_on) {
     idle.set();
@@ -110,18 +112,20 @@ struct SnapshotWriter::State {
   asio::any_io_executor executor;
   client::Clock& clock;
   client::TransactionalProducer& producer;
-  GenerationFence::LiveMetadata live;
+  GenerationFence fence;
   SnapshotWriterOptions options;
   std::deque<std::shared_ptr<Waiter>> queue;
   OffsetLedger ledger;
   SnapshotWriterCounts counts;
   Instant moved_at;  // the offset
+  // The position came from a reset, which a successor might resolve differently: commit it at once.
+  bool is_reset = !options.is_assigned_committed;
   bool is_busy = false;
   bool is_closed = false;
   std::optional<WriteOutcome> end;  // the producer is over, and why
   client::Event idle;
 
-  bool is_due() const { return clock.now() >= moved_at + options.commit_interval; }
+  bool is_due() const { return is_reset || clock.now() >= moved_at + options.commit_interval; }
 
   // What the next transaction holds. Offsets ride free of the cap.
   Waiters drain() {
@@ -132,7 +136,7 @@ struct SnapshotWriter::State {
       taken.push_back(std::move(queue.front()));
       queue.pop_front();
     }
-    const auto is_offset = [](const auto& waiter) { return !waiter->snapshot.has_value(); };
+    const auto is_offset = [](const auto& waiter) { return !waiter->snapshot && !waiter->covered; };
     std::ranges::copy_if(queue, std::back_inserter(taken), is_offset);
     std::erase_if(queue, is_offset);
     return taken;
@@ -141,6 +145,7 @@ struct SnapshotWriter::State {
   void tell(const Waiters& members, const WriteOutcome& outcome) {
     for (const std::shared_ptr<Waiter>& member : members) {
       if (outcome.ok() && member->snapshot.has_value()) ++counts.snapshots;
+      if (outcome.ok()) counts.snapshots += std::ssize(member->records);
       member->outcome = outcome;
       if (--member->turn->left == 0) member->turn->is_over.set();
     }
@@ -149,21 +154,27 @@ struct SnapshotWriter::State {
 
 namespace {
 
-// One transaction with the offset and these snapshots.
 template <class State>
-asio::awaitable<ProducerOutcome> transact(std::shared_ptr<State> state, client::GroupMetadata group,
-                                          InputPosition position, Waiters members) {
+asio::awaitable<FencedBegin> begin_transaction(std::shared_ptr<State> state,
+                                               InputPosition position) {
+  std::vector<client::CommittedOffset> offsets;
+  offsets.push_back({state->options.input, position.offset, position.leader_epoch,
+                     state->options.offset_metadata});
+  return state->fence.begin(state->producer, std::move(offsets));
+}
+
+// Ends the transaction that began with `outcome`: commits it with these snapshots, or aborts it.
+template <class State>
+asio::awaitable<ProducerOutcome> transact(std::shared_ptr<State> state, ProducerOutcome outcome,
+                                          const Waiters& members) {
   client::TransactionalProducer& producer = state->producer;
   ++state->counts.transactions;
-  std::vector<client::CommittedOffset> offsets(1);
-  offsets.front().partition = state->options.input;
-  offsets.front().offset = position.offset;
-  offsets.front().leader_epoch = position.leader_epoch;
-  ProducerOutcome outcome = co_await producer.begin();
-  if (outcome.ok())
-    outcome = co_await producer.commit_offsets(std::move(group), std::move(offsets));
   if (outcome.ok()) {
     for (const std::shared_ptr<Waiter>& member : members) {
+      for (const protocol::NewRecord& record : member->records) {
+        producer.append(state->options.snapshots, record);
+        if (!producer.has_room()) co_await producer.wait_for_room();
+      }
       if (!member->snapshot.has_value()) continue;
       protocol::NewRecord record;
       record.timestamp = protocol::no_timestamp;
@@ -184,7 +195,9 @@ asio::awaitable<ProducerOutcome> transact(std::shared_ptr<State> state, client::
 template <class State>
 asio::awaitable<WriteOutcome> commit_members(std::shared_ptr<State> state, Waiters members) {
   bool wants_offset = state->is_due();
+  std::optional<InputPosition> covered;
   for (const std::shared_ptr<Waiter>& member : members) {
+    if (member->covered) covered = member->covered;
     if (!member->snapshot.has_value())
       wants_offset = true;
     else
@@ -196,26 +209,24 @@ asio::awaitable<WriteOutcome> commit_members(std::shared_ptr<State> state, Waite
       result = *state->end;
       break;
     }
-    client::GroupMetadata group = state->live();
-    const std::int32_t generation = group.generation;
-    if (generation < 0) {
+    const InputPosition position =
+        covered.value_or(wants_offset ? state->ledger.committable() : state->ledger.committed());
+    const FencedBegin begun = co_await begin_transaction(state, position);
+    if (begun.verdict.outcome == FenceOutcome::unknown_generation) {
       result = WriteOutcome{WriteStatus::unknown_generation};
-      result.text = "the member of group " + group.group_id +
-                    " has no generation: it has not joined, or was thrown out";
+      result.text = begun.outcome.text;
       break;
     }
-    const InputPosition position =
-        wants_offset ? state->ledger.committable() : state->ledger.committed();
-    ProducerOutcome outcome = co_await transact(state, std::move(group), position, members);
+    ProducerOutcome outcome = co_await transact(state, begun.outcome, members);
     result = write_outcome_of(outcome);
     if (outcome.ok()) {
       if (wants_offset) state->moved_at = state->clock.now();
+      if (wants_offset) state->is_reset = false;
+      if (covered) state->ledger.advance(position);
       state->ledger.commit(position);
       break;
     }
-    if (outcome.error_code != protocol::ErrorCode::illegal_generation ||
-        state->live().generation == generation)
-      break;
+    if (!state->fence.has_newer_generation(begun)) break;
   }
   if (!result.ok()) state->ledger.abort();
   co_return result;
@@ -261,14 +272,18 @@ void enqueue(const std::shared_ptr<State>& state, std::shared_ptr<Waiter> waiter
   asio::co_spawn(state->executor, lead(state), asio::detached);
 }
 
+void refuse_as_closed(Waiter& waiter) {
+  waiter.outcome = WriteOutcome{WriteStatus::closed};
+  waiter.outcome->text = "the partition is being given away";
+  --waiter.turn->left;
+}
+
 template <class State>
 std::shared_ptr<Waiter> begin_write(const std::shared_ptr<State>& state, std::shared_ptr<Turn> turn,
                                     Snapshot snapshot) {
   auto waiter = std::make_shared<Waiter>(std::move(turn));
   if (state->is_closed) {
-    waiter->outcome = WriteOutcome{WriteStatus::closed};
-    waiter->outcome->text = "the partition is being given away";
-    --waiter->turn->left;
+    refuse_as_closed(*waiter);
     return waiter;
   }
   waiter->snapshot = std::move(snapshot);
@@ -315,12 +330,25 @@ asio::awaitable<std::vector<WriteOutcome>> SnapshotWriter::write_all(
   co_return outcomes;
 }
 
+asio::awaitable<WriteOutcome> SnapshotWriter::checkpoint(std::vector<protocol::NewRecord> records,
+                                                         InputPosition position) {
+  auto waiter = std::make_shared<Waiter>(std::make_shared<Turn>(state_->executor));
+  waiter->records = std::move(records);
+  waiter->covered = position;
+  if (state_->is_closed)
+    refuse_as_closed(*waiter);
+  else
+    enqueue(state_, waiter);
+  return wait_for_outcome(std::move(waiter));
+}
+
 void SnapshotWriter::advance(InputPosition position) {
   state_->ledger.advance(position);
 }
 
 void SnapshotWriter::rewind(InputPosition position) {
   state_->ledger.rewind(position);
+  state_->is_reset = true;
 }
 
 asio::awaitable<WriteOutcome> SnapshotWriter::commit_when_due() {

@@ -46,7 +46,7 @@ enum class WriteStatus {
 
 std::string_view to_string(WriteStatus status);
 
-struct WriteOutcome {
+struct [[nodiscard]] WriteOutcome {
   WriteStatus status = WriteStatus::committed;
   protocol::ErrorCode error_code = protocol::ErrorCode::none;  // none: not a broker's answer
   std::string text = {};                                       // one sentence, empty when committed
@@ -65,6 +65,8 @@ struct SnapshotWriterOptions {
   InputPosition assigned = 0;
   std::size_t cap = 256;  // snapshots a transaction; 0: no cap
   Duration commit_interval = std::chrono::seconds(5);
+  bool is_assigned_committed = true;  // false: commit it even without progress
+  std::string offset_metadata = {};
 };
 
 struct SnapshotWriterCounts {
@@ -85,9 +87,15 @@ class SnapshotWriter {
   // it ended. Writes are committed in the order of the calls. One that the topic refuses for
   // itself, as too large, is refused alone: the others of the transaction are written in further
   // ones.
-  asio::awaitable<WriteOutcome> write(Snapshot snapshot);
+  [[nodiscard]] asio::awaitable<WriteOutcome> write(Snapshot snapshot);
   // Begins one write for each and waits for all; their outcomes in the same order.
-  asio::awaitable<std::vector<WriteOutcome>> write_all(std::vector<Snapshot> snapshots);
+  [[nodiscard]] asio::awaitable<std::vector<WriteOutcome>> write_all(
+      std::vector<Snapshot> snapshots);
+  // Commits the records and the position in one transaction, whatever the cap and the commit
+  // interval. The caller vouches that, with these records, the snapshots hold all input below the
+  // position. Tombstones are safe here, because the snapshots never lead the offset.
+  [[nodiscard]] asio::awaitable<WriteOutcome> checkpoint(std::vector<protocol::NewRecord> records,
+                                                         InputPosition position);
   // All input below the position is in snapshots for which write() was called. Its offset becomes
   // committable once these are committed, and is committed when the interval is over: it never
   // leads the snapshots. A write that was not committed holds it back until its key is written.
@@ -97,9 +105,9 @@ class SnapshotWriter {
   void rewind(InputPosition position);
   // Commits the offset when the interval is over and there is one to commit, in a transaction of
   // its own if nothing is queued. To be called now and then; committed also when nothing was due.
-  asio::awaitable<WriteOutcome> commit_when_due();
+  [[nodiscard]] asio::awaitable<WriteOutcome> commit_when_due();
   // Commits the offset now, as before the partition is given away. It does not count for the cap.
-  asio::awaitable<WriteOutcome> commit_offset();
+  [[nodiscard]] asio::awaitable<WriteOutcome> commit_offset();
   // No further write begins. Those that are queued still have their turn.
   void close();
   // Waits until no write is queued or under way: no transaction is open then.

@@ -17,11 +17,11 @@ namespace fencepost::tools {
 void ClusterOptions::add_to(CLI::App& app) {
   app.add_option("--bootstrap,--bootstrap-server", bootstrap,
                  "The cluster, HOST:PORT[,HOST:PORT] (default: bootstrap.servers of the settings)");
-  app.add_option("--timeout", timeout, "How long one request may take, as 500ms, 30s, 2m");
-  app.add_option("--command-config", property_file, "Property file of a client, by Kafka's names");
-  app.add_option("-X", settings, "Client setting, as security.protocol=SSL")
+  app.add_option("--timeout", timeout, "Request timeout, such as 500ms, 30s or 2m");
+  app.add_option("--command-config", property_file, "Kafka client properties file");
+  app.add_option("-X", settings, "Client setting, such as security.protocol=SSL")
       ->allow_extra_args(false);
-  app.add_option("--proxy", proxy, "SOCKS5 proxy to the brokers, HOST:PORT, as of ssh -D");
+  app.add_option("--proxy", proxy, "SOCKS5 proxy as HOST:PORT, for example from ssh -D");
 }
 
 namespace {
@@ -31,18 +31,10 @@ Error wrong_input(const Error& error) {
   return error.kind == ErrorKind::io ? invalid_argument(error.text) : error;
 }
 
-// Kafka's scripts take the name of a JAAS file from KAFKA_OPTS.
-Result<void> add_jaas_file(client::Configuration& configuration) {
-  const char* java_options = std::getenv("KAFKA_OPTS");
-  for (const std::string& option : split_at(java_options == nullptr ? "" : java_options, ' '))
-    if (option.starts_with("-Djava.security.auth.login.config="))
-      if (Result<void> set = configuration.set(option.substr(2)); !set) return set;
-  return {};
-}
-
 Result<client::Configuration> configuration_of(const ClusterOptions& options) {
   client::Configuration configuration;
-  if (Result<void> added = add_jaas_file(configuration); !added) return added.error();
+  for (const std::string& setting : settings_from_environment())
+    if (Result<void> set = configuration.set(setting); !set) return set.error();
   if (!options.property_file.empty())
     if (Result<void> read = configuration.read_file(options.property_file); !read)
       return wrong_input(read.error());
@@ -60,6 +52,15 @@ Result<std::vector<client::Address>> bootstrap_of(const ClusterOptions& options,
 }
 
 }  // namespace
+
+std::vector<std::string> settings_from_environment() {
+  std::vector<std::string> settings;
+  const char* java_options = std::getenv("KAFKA_OPTS");
+  for (const std::string& option : split_at(java_options == nullptr ? "" : java_options, ' '))
+    if (option.starts_with("-Djava.security.auth.login.config="))
+      settings.push_back(option.substr(2));
+  return settings;
+}
 
 Result<ClusterAccess> cluster_access(const ClusterOptions& options) {
   Result<client::Configuration> configuration = configuration_of(options);

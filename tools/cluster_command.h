@@ -31,6 +31,9 @@ struct ClusterOptions {
   void add_to(CLI::App& app);
 };
 
+// As "key=value". Kafka's scripts take the name of a JAAS file from KAFKA_OPTS.
+std::vector<std::string> settings_from_environment();
+
 // How to reach a cluster, with the property file, certificates and options read and checked.
 struct ClusterAccess {
   client::Configuration configuration;

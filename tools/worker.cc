@@ -1,8 +1,7 @@
-// `fencepost worker`: the example service (fencing/example) against a cluster, until Ctrl-C.
+// `fencepost worker`: a fencing::Processor with the example's fold, until Ctrl-C.
 #include "tools/worker.h"
 
 #include <sys/prctl.h>
-#include <sys/random.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -10,27 +9,26 @@
 #include <map>
 #include <memory>
 
-#include "fencing/example/worker.h"
+#include "fencing/example/tally.h"
+#include "fencing/processor/settings.h"
 #include "tools/cluster_command.h"
 #include "tools/exit_code.h"
 #include "tools/scenario/values.h"
-#include "tools/topics.h"
 
 namespace fencepost::tools {
 
 namespace {
 
-using client::GroupProtocol;
-using fencing::example::Fence;
+using fencing::Fence;
 
-const std::map<std::string, GroupProtocol> protocol_names = {
-    {"eager", GroupProtocol::eager},
-    {"cooperative", GroupProtocol::cooperative},
-    {"consumer", GroupProtocol::consumer},
-};
 const std::map<std::string, Fence> fence_names = {
     {"generation", Fence::generation},
     {"none", Fence::none},
+};
+const std::map<std::string, fencing::OffsetReset> reset_names = {
+    {"refuse", fencing::OffsetReset::refuse},
+    {"earliest", fencing::OffsetReset::earliest},
+    {"latest", fencing::OffsetReset::latest},
 };
 
 struct WorkerCommandOptions {
@@ -40,12 +38,15 @@ struct WorkerCommandOptions {
   std::string snapshots;
   std::string instance_id;
   std::string commit_interval = "5s";
-  std::string session_timeout = "45s";
-  std::string transaction_timeout = "60s";
-  std::string prefix = "fencepost";
+  std::string session_timeout;
+  std::string transaction_timeout;
+  std::string prefix;
   std::size_t cap = 256;
-  std::string protocol = "eager";
+  std::string protocol;
   std::string fence = "generation";
+  std::string on_missing_offset = "earliest";
+  std::string on_data_loss = "earliest";
+  bool requires_compaction = false;
   int parent = 0;  // without which it does not live; 0: it does
 };
 
@@ -55,35 +56,57 @@ Result<Duration> duration_of(const std::string& option, const std::string& text)
   return duration;
 }
 
-Result<fencing::example::WorkerOptions> worker_options(const WorkerCommandOptions& options) {
+// A later setting wins: the flags over -X, and -X over the file. The file does not configure the
+// group member, because it is often shared with other consumers.
+Result<std::vector<std::string>> worker_settings(const WorkerCommandOptions& options) {
+  const Result<Duration> session = scenario::parse_duration(options.session_timeout);
+  const std::int64_t rebalance_ms =
+      std::max<std::int64_t>(session ? to_milliseconds(*session) : 0, 60'000);
+  std::vector<std::string> settings{
+      "auto.offset.reset=",  "group.instance.id=",
+      "group.protocol=",     "partition.assignment.strategy=",
+      "session.timeout.ms=", "max.poll.interval.ms=" + std::to_string(rebalance_ms)};
+  std::ranges::copy(settings_from_environment(), std::back_inserter(settings));
+  settings.insert(settings.end(), options.cluster.settings.begin(), options.cluster.settings.end());
+  for (const auto& [key, value] :
+       {std::pair("bootstrap.servers=", options.cluster.bootstrap),
+        std::pair("socks5.proxy=", options.cluster.proxy), std::pair("group.id=", options.group),
+        std::pair("group.instance.id=", options.instance_id),
+        std::pair("transactional.id.prefix=", options.prefix)})
+    if (!value.empty()) settings.push_back(key + value);
+  for (const auto& [key, flag, text] :
+       {std::tuple("request.timeout.ms=", "--timeout", options.cluster.timeout),
+        std::tuple("session.timeout.ms=", "--session-timeout", options.session_timeout),
+        std::tuple("transaction.timeout.ms=", "--transaction-timeout",
+                   options.transaction_timeout)}) {
+    if (text.empty()) continue;
+    const Result<Duration> duration = duration_of(flag, text);
+    if (!duration) return duration.error();
+    if (*duration == Duration())
+      return invalid_argument(flag + std::string(" has to be longer than 0s"));
+    settings.push_back(key + std::to_string(to_milliseconds(*duration)));
+  }
+  if (!options.protocol.empty()) fencing::add_protocol_settings(options.protocol, settings);
+  return settings;
+}
+
+Result<fencing::ProcessorOptions> worker_options(const WorkerCommandOptions& options) {
   const Result<Duration> commit = duration_of("--commit-interval", options.commit_interval);
   if (!commit) return commit.error();
-  const Result<Duration> session = duration_of("--session-timeout", options.session_timeout);
-  if (!session) return session.error();
-  const Result<Duration> timeout =
-      duration_of("--transaction-timeout", options.transaction_timeout);
-  if (!timeout) return timeout.error();
-  fencing::example::WorkerOptions worker;
-  client::GroupMemberOptions& member = worker.membership.member;
-  member.group_id = options.group;
-  member.topics.push_back(options.input);
-  member.session_timeout = *session;
-  member.rebalance_timeout = std::max(*session, Duration(std::chrono::seconds(60)));
-  if (!options.instance_id.empty()) member.group_instance_id = options.instance_id;
-  worker.membership.protocol = protocol_names.at(options.protocol);
-  worker.membership.heartbeat_interval = std::min(*session / 3, Duration(std::chrono::seconds(3)));
-  // Two members must not draw the same member id.
-  std::uint64_t seed = 0;
-  CHECK(getrandom(&seed, sizeof seed, 0) == static_cast<ssize_t>(sizeof seed));
-  worker.membership.seed = seed;
-  worker.snapshot_topic = options.snapshots;
-  worker.owner.transactional_id_prefix = options.prefix;
-  worker.owner.transaction_timeout = *timeout;
-  worker.owner.commit_interval = *commit;
-  worker.owner.cap = options.cap;
-  worker.fence = fence_names.at(options.fence);
-  worker.notice = say;
-  return worker;
+  const Result<std::vector<std::string>> settings = worker_settings(options);
+  if (!settings) return settings.error();
+  return fencing::ProcessorOptions{
+      .input = options.input,
+      .snapshots = options.snapshots,
+      .settings = *settings,
+      .settings_file = options.cluster.property_file,
+      .flush = {.interval = Duration(), .keys_max = options.cap, .offset_interval = *commit},
+      .safety = {reset_names.at(options.on_missing_offset), reset_names.at(options.on_data_loss),
+                 options.requires_compaction},
+      .log = [](fencing::LogLevel, const std::string& line) { say(line); },
+      .source_in_value = fencing::example::source_in_tally,
+      .fence = fence_names.at(options.fence),
+  };
 }
 
 // From now on the death of the parent is ours, a stopped process's as well. False: it has died
@@ -97,26 +120,13 @@ int run(const WorkerCommandOptions& options) {
   if (options.parent > 0 && !dies_with(options.parent))
     return report_error("worker", Error{ErrorKind::io, "process " + std::to_string(options.parent) +
                                                            " is not the parent"});
-  Result<fencing::example::WorkerOptions> worker_result = worker_options(options);
-  if (!worker_result) return report_error("worker", worker_result.error());
-  Result<std::unique_ptr<ClusterCommand>> command = ClusterCommand::make(options.cluster);
-  if (!command) return report_error("worker", command.error());
-  Result<client::TransactionalProducerOptions> producer = (*command)->producer_options();
-  if (!producer) return report_error("worker", producer.error());
-  worker_result->owner.pipeline = producer->pipeline;
-  worker_result->owner.pipeline.seed = *worker_result->membership.seed;
-  const std::unique_ptr<client::ClusterClient> data = (*command)->make_client();
-  for (const std::string& topic : {options.input, options.snapshots})
-    if (const auto exit_code = exit_if_missing(**command, "worker", {topic, 0})) return *exit_code;
-  fencing::example::Worker worker((*command)->io().get_executor(), (*command)->cluster(), *data,
-                                  std::move(*worker_result));
-  std::optional<Result<void>> ended = (*command)->run_to_end(worker.run(), [&worker] {
-    say("giving the partitions up; a second signal ends at once");
-    worker.stop();
-  });
-  if (!ended) return exit_unreachable;
-  if (!ended->ok()) return report_error("worker", ended->error());
-  return exit_held;
+  Result<fencing::ProcessorOptions> processor = worker_options(options);
+  if (!processor) return report_error("worker", processor.error());
+  const Result<void> ended =
+      fencing::Processor(std::move(*processor), fencing::example::fold_tally).run();
+  if (ended) return exit_held;
+  if (ended.error().kind == ErrorKind::io) return refuse("worker", ended.error().text);
+  return report_error("worker", ended.error());
 }
 
 }  // namespace
@@ -124,7 +134,8 @@ int run(const WorkerCommandOptions& options) {
 void add_worker(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<WorkerCommandOptions>();
   CLI::App* worker = app.add_subcommand(
-      "worker", "Run the example service: fold events into per-key state, one writer a partition");
+      "worker",
+      "Run the example service: fold events into per-key state, with one writer per partition");
   options->cluster.add_to(*worker);
   worker->add_option("--group", options->group, "Consumer group")->required();
   worker->add_option("--input", options->input, "Topic with the events")->required();
@@ -132,20 +143,35 @@ void add_worker(CLI::App& app, int& exit_code) {
       ->add_option("--snapshots", options->snapshots,
                    "Topic for the snapshots, with as many partitions and cleanup.policy=compact")
       ->required();
-  worker->add_option("--protocol", options->protocol, "eager, cooperative or consumer")
-      ->check(CLI::IsMember(protocol_names))
+  worker->add_option("--protocol", options->protocol, "Rebalance protocol (default: eager)")
+      ->check(CLI::IsMember({"eager", "cooperative", "consumer"}));
+  worker->add_option("--instance-id", options->instance_id, "group.instance.id of a static member");
+  worker->add_option(
+      "--transactional-id-prefix", options->prefix,
+      "Prefix of the transactional ids, the same for all workers (default: fencepost)");
+  worker
+      ->add_option(
+          "--commit-interval", options->commit_interval,
+          "Interval of offset commits without snapshots; a snapshot always commits its offset")
       ->capture_default_str();
-  worker->add_option("--instance-id", options->instance_id, "Be a static member");
-  worker->add_option("--transactional-id-prefix", options->prefix, "Of the producers")
+  worker->add_option("--session-timeout", options->session_timeout,
+                     "session.timeout.ms (default: 45s)");
+  worker->add_option("--transaction-timeout", options->transaction_timeout,
+                     "transaction.timeout.ms (default: 60s)");
+  worker->add_option("--cap", options->cap, "Most snapshots in one transaction; 0: no limit")
       ->capture_default_str();
-  worker->add_option("--commit-interval", options->commit_interval, "Between moves of the offset")
+  worker
+      ->add_option("--on-missing-offset", options->on_missing_offset,
+                   "What to do when there are snapshots but the group has no offset")
+      ->check(CLI::IsMember(reset_names))
       ->capture_default_str();
-  worker->add_option("--session-timeout", options->session_timeout, "Of the group member")
+  worker
+      ->add_option("--on-data-loss", options->on_data_loss,
+                   "What to do after a truncation, an offset out of range or a recreated topic")
+      ->check(CLI::IsMember(reset_names))
       ->capture_default_str();
-  worker->add_option("--transaction-timeout", options->transaction_timeout, "Of the producers")
-      ->capture_default_str();
-  worker->add_option("--cap", options->cap, "Snapshots a transaction; 0: no cap")
-      ->capture_default_str();
+  worker->add_flag("--require-compaction", options->requires_compaction,
+                   "Refuse a snapshot topic that is not compacted, instead of warning");
   worker
       ->add_option("--fence", options->fence,
                    "generation, or none: the plain design, which loses snapshots")

@@ -1,5 +1,4 @@
-// The example's life of one partition: take it over, then read events, fold them, write what has
-// changed, until somebody says stop.
+// A released interface, kept as an adapter over PartitionTask. New code uses fencing/processor.h.
 #pragma once
 
 #include <functional>
@@ -10,6 +9,7 @@
 #include "client/partition_reader.h"
 #include "fencing/example/state_store.h"
 #include "fencing/example/tally.h"
+#include "fencing/processor/partition_task.h"
 
 namespace fencepost::fencing::example {
 
@@ -28,47 +28,21 @@ class PartitionService {
   // Until stop(); whatever may pass is tried again, and partitions that the snapshots' topic lacks
   // are waited for. Errors: what will not pass, as a missing ACL or topic; the partition is given
   // up then.
-  client::Task<void> run();
+  client::Task<void> run() { return task_->run(); }
   // Ends run() and waits for it. `is_lost`: the partition is another's already, nothing more is
   // committed; else the last offset is.
   asio::awaitable<void> stop(bool is_lost);
 
-  const std::map<std::string, Tally>& state() const { return state_; }
-  bool is_stopping() const { return is_stopping_; }
+  const std::map<std::string, Tally>& state() const;
+  bool is_stopping() const { return task_->is_stopping(); }
 
  private:
-  enum class Step { go_on, pause, wait_for_group, take_over };
+  friend class Worker;
+  PartitionService() = default;
 
-  asio::awaitable<bool> has_place_for_snapshots();
-  asio::awaitable<bool> take_over();
-  asio::awaitable<void> serve();
-  asio::awaitable<Step> read_and_write();
-  asio::awaitable<Step> write_changes();
-  asio::awaitable<Step> find_position(std::optional<client::Truncation> truncation);
-  void forget_events_from(std::int64_t offset);
-  asio::awaitable<void> give_up();
-  asio::awaitable<void> pause();
-  asio::awaitable<void> wait_for_group(client::GroupMetadata shown);
-  Step step_after(const WriteOutcome& outcome);
-  Step step_after(const Error& error);
-  void report(const std::string& problem);  // once, until something else happens
-
-  client::ClusterClient& cluster_;
-  TopicPartition input_;
-  TopicPartition snapshots_;
-  GenerationFence::LiveMetadata live_;
-  MakeStore make_store_;
-  Notice notice_;
-  std::unique_ptr<StateStore> store_;
-  std::map<std::string, Tally> state_;
-  std::map<std::string, Tally> changed_;  // not written yet
-  client::PartitionReader reader_;
-  bool is_stopping_ = false;
-  bool is_lost_ = false;
-  std::optional<Error> refusal_;  // will not pass
-  std::string problem_;           // reported last
-  client::Event stopping_;
-  client::Event ended_;
+  ProcessorCounters counters_;
+  std::shared_ptr<PartitionTask> task_;
+  mutable std::map<std::string, Tally> state_;  // as of the last call of state()
 };
 
 }  // namespace fencepost::fencing::example

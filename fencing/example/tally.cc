@@ -1,6 +1,7 @@
 #include "fencing/example/tally.h"
 
 #include <charconv>
+#include <stdexcept>
 
 namespace fencepost::fencing::example {
 
@@ -25,7 +26,9 @@ Tally fold(Tally tally, const InputEvent& event) {
   const char* const end = event.value.data() + event.value.size();
   std::int64_t number = 0;
   if (std::from_chars(event.value.data(), end, number).ec != std::errc()) number = 0;
-  return {tally.count + 1, tally.sum + number, event.offset, event.leader_epoch};
+  const auto sum = static_cast<std::int64_t>(static_cast<std::uint64_t>(tally.sum) +
+                                             static_cast<std::uint64_t>(number));  // wraps
+  return {tally.count + 1, sum, event.offset, event.leader_epoch};
 }
 
 std::string to_string(const Tally& tally) {
@@ -41,6 +44,20 @@ std::optional<Tally> parse_tally(std::string_view text) {
                         take(&text, "leader_epoch=", &tally.leader_epoch) && text.empty();
   if (!is_whole) return std::nullopt;
   return tally;
+}
+
+NewState fold_tally(KeyState state, const InputRecord& record) {
+  const std::optional<Tally> tally = state ? parse_tally(*state) : Tally();
+  if (!tally) throw std::invalid_argument("the state of its key is not a tally");
+  // The Processor skips repeated records, so the tally's own position is left out.
+  return to_string(fold({tally->count, tally->sum},
+                        {record.offset, record.value.value_or(""), record.leader_epoch}));
+}
+
+std::optional<SnapshotSource> source_in_tally(std::string_view value) {
+  const std::optional<Tally> tally = parse_tally(value);
+  if (!tally) return std::nullopt;
+  return SnapshotSource{tally->last_offset, tally->leader_epoch};
 }
 
 }  // namespace fencepost::fencing::example

@@ -7,6 +7,9 @@
 #include <string>
 #include <string_view>
 
+#include "fencing/fold.h"
+#include "fencing/stored_positions.h"
+
 namespace fencepost::fencing::example {
 
 struct InputEvent {
@@ -31,5 +34,10 @@ Tally fold(Tally tally, const InputEvent& event);
 // "count=3 sum=12 last_offset=17 leader_epoch=0"
 std::string to_string(const Tally& tally);
 std::optional<Tally> parse_tally(std::string_view text);
+
+// The fold of `fencepost worker`. Throws std::invalid_argument for a state that is no tally.
+NewState fold_tally(KeyState state, const InputRecord& record);
+// For ProcessorOptions::source_in_value: tallies of format 1 have no header.
+std::optional<SnapshotSource> source_in_tally(std::string_view value);
 
 }  // namespace fencepost::fencing::example

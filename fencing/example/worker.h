@@ -1,5 +1,4 @@
-// The example service as a whole: a member of a group, and one PartitionService for each partition
-// that the group gives it.
+// A released interface, kept as an adapter over AsyncProcessor. New code uses fencing/processor.h.
 #pragma once
 
 #include <map>
@@ -9,13 +8,11 @@
 
 #include "client/group_membership.h"
 #include "fencing/example/partition_service.h"
+#include "fencing/processor/async_processor.h"
 
 namespace fencepost::fencing::example {
 
-enum class Fence {
-  generation,  // the design
-  none,        // the plain one, to see it fail
-};
+using fencing::Fence;
 
 struct WorkerOptions {
   client::GroupMembershipOptions membership;  // with group id and the input topic
@@ -33,29 +30,18 @@ class Worker {
 
   // Until stop(): then every partition is given up, and the group is left. Errors: what will not
   // pass, of the group or of one partition; it is the end of the others too.
-  client::Task<void> run();
-  void stop() { membership_.stop(); }
+  client::Task<void> run() { return processor_.run(); }
+  void stop() { processor_.stop(); }
 
-  const client::GroupMembership& membership() const { return membership_; }
+  const client::GroupMembership& membership() const { return processor_.membership(); }
   // The state of a partition that is ours; nullptr of another's.
   const PartitionService* find(const TopicPartition& input) const;
 
  private:
-  using Partitions = std::vector<TopicPartition>;
-
-  asio::awaitable<void> assigned(Partitions partitions);
-  asio::awaitable<void> serve(std::shared_ptr<PartitionService> service);
-  asio::awaitable<void> end(Partitions partitions, bool is_lost);
-  std::unique_ptr<StateStore> make_store(const TopicPartition& input,
-                                         const PartitionService* service);
-  client::RebalanceCallbacks callbacks();
-
-  asio::any_io_executor executor_;
-  client::ClusterClient& data_cluster_;
-  WorkerOptions options_;
-  client::GroupMembership membership_;
-  std::map<TopicPartition, std::shared_ptr<PartitionService>> services_;
-  std::optional<Error> refusal_;  // of the first partition that was refused
+  ProcessorCounters counters_;
+  AsyncProcessor processor_;
+  mutable std::map<TopicPartition, std::unique_ptr<PartitionService>>
+      views_;  // handed out by find()
 };
 
 }  // namespace fencepost::fencing::example

@@ -341,7 +341,7 @@ TEST_CASE("A log that ends below the target is reported as truncated", "[fencing
   write_behind_an_open_transaction(world);
   world.on_fetch = [&world] { world.end = 1; };
   const Error error = world.recover().error();
-  CHECK(error.kind == ErrorKind::malformed);
+  CHECK(error.kind == ErrorKind::truncated);
   CHECK(error.text.find("the log ends at 1, below the target: it was truncated") !=
         std::string::npos);
 }

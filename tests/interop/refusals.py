@@ -257,6 +257,10 @@ class Guarded:
                                   text=True)
         atexit.register(worker.kill)
         line = worker.stdout.readline()
+        assert "grant DescribeConfigs" in line, line
+        line = worker.stdout.readline()
+        assert "has no committed offset" in line, line
+        line = worker.stdout.readline()
         assert "taken over" in line, line
         return worker
 

@@ -140,7 +140,7 @@ TEST_CASE("A log that has come to end below the target is reported as truncated"
   const Result<Recovery> stopped = world.finish(recovering);
   REQUIRE_FALSE(stopped.ok());
   INFO(stopped.error().text);
-  CHECK(stopped.error().kind == ErrorKind::malformed);
+  CHECK(stopped.error().kind == ErrorKind::truncated);
   CHECK(stopped.error().text.find("truncated") != std::string::npos);
 }
 

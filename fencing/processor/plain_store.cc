@@ -1,9 +1,10 @@
 // The plain design: the same steps without a transaction around them.
 #include "client/response_error.h"
-#include "fencing/example/state_store.h"
+#include "fencing/processor/state_store.h"
+#include "fencing/takeover.h"
 #include "protocol/messages/offset_commit.h"
 
-namespace fencepost::fencing::example {
+namespace fencepost::fencing {
 
 namespace {
 
@@ -34,19 +35,30 @@ class PlainStore : public StateStore {
         live_(std::move(live)),
         options_(std::move(options)),
         producer_(std::move(executor), cluster, plain_producer(options_)),
-        group_(cluster, group_of(options_)) {}
+        group_(cluster, group_of(options_)) {
+    // Without a transaction, the first snapshots are written before any offset is.
+    if (options_.safety.on_missing_offset == OffsetReset::refuse)
+      options_.safety.on_missing_offset = OffsetReset::earliest;
+  }
 
   client::Task<TakenOver> take_over() override {
     client::ProducerOutcome begun = co_await producer_.init(options_.recovery.should_stop);
     if (!begun.ok()) co_return client::error_of(begun);
-    Result<InputPosition> committed = co_await committed_offset(cluster_, options_);
-    if (!committed) co_return committed.error();
-    Result<Recovery> recovery =
-        co_await recover_snapshots(cluster_, options_.snapshots, options_.recovery);
-    if (!recovery) co_return recovery.error();
-    position_ = committed_ = *committed;
+    Result<TakenOver> taken = co_await read_partition_state(cluster_, options_);
+    if (!taken) co_return taken;
+    position_ = taken->position;
+    committed_ = taken->needs_commit ? InputPosition(-1) : position_;
     moved_at_ = cluster_.clock().now();
-    co_return TakenOver{std::move(recovery).value(), *committed};
+    co_return taken;
+  }
+
+  asio::awaitable<WriteOutcome> checkpoint(std::vector<protocol::NewRecord> records,
+                                           InputPosition position) override {
+    for (protocol::NewRecord& it : records) producer_.append(options_.snapshots, std::move(it));
+    client::ProducerOutcome flushed = co_await producer_.flush();
+    if (!flushed.ok()) co_return write_outcome_of(flushed, WriteStatus::unknown_outcome);
+    position_ = position;
+    co_return co_await commit_when_due();
   }
 
   asio::awaitable<std::vector<WriteOutcome>> write_all(std::vector<Snapshot> snapshots) override {
@@ -126,4 +138,4 @@ std::unique_ptr<StateStore> make_plain_store(asio::any_io_executor executor,
                                       std::move(options));
 }
 
-}  // namespace fencepost::fencing::example
+}  // namespace fencepost::fencing

@@ -1,7 +1,7 @@
 // The design, as a state store.
-#include "fencing/example/state_store.h"
+#include "fencing/processor/state_store.h"
 
-namespace fencepost::fencing::example {
+namespace fencepost::fencing {
 
 namespace {
 
@@ -14,6 +14,10 @@ class FencedStore : public StateStore {
   client::Task<TakenOver> take_over() override { co_return co_await owner_.take_over(); }
   asio::awaitable<std::vector<WriteOutcome>> write_all(std::vector<Snapshot> snapshots) override {
     co_return co_await owner_.writer().write_all(std::move(snapshots));
+  }
+  asio::awaitable<WriteOutcome> checkpoint(std::vector<protocol::NewRecord> records,
+                                           InputPosition position) override {
+    return owner_.writer().checkpoint(std::move(records), position);
   }
   void advance(InputPosition position) override { owner_.writer().advance(position); }
   void rewind(InputPosition position) override { owner_.writer().rewind(position); }
@@ -37,4 +41,4 @@ std::unique_ptr<StateStore> make_fenced_store(asio::any_io_executor executor,
                                        std::move(options));
 }
 
-}  // namespace fencepost::fencing::example
+}  // namespace fencepost::fencing

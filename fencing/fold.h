@@ -1,0 +1,45 @@
+// The one function that an application gives to a Processor. States and records are bytes; their
+// serialization is the application's.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "protocol/records/record_batch.h"
+
+namespace fencepost::fencing {
+
+// The views are valid until the fold returns.
+struct InputRecord {
+  std::string_view key;                   // empty for a record without a key
+  std::optional<std::string_view> value;  // nothing for a tombstone
+  std::int32_t partition = 0;
+  std::int64_t offset = 0;
+  std::int32_t leader_epoch = -1;
+  std::int64_t timestamp = -1;  // milliseconds
+  std::span<const protocol::RecordHeader> headers = {};
+};
+
+using KeyState = std::optional<std::string_view>;  // nothing: the key has no state
+using NewState = std::optional<std::string>;       // nothing: remove the key
+
+// Each record takes effect exactly once, but the fold may be called for it again after a failure,
+// so it should have no side effects. An exception stops the Processor before that record is
+// committed.
+using Fold = std::function<NewState(KeyState state, const InputRecord& record)>;
+
+inline InputRecord to_input_record(const protocol::Record& record, std::int32_t partition) {
+  return {record.key ? record.key->text() : std::string_view(),
+          record.value ? std::optional(record.value->text()) : std::nullopt,
+          partition,
+          record.offset,
+          record.leader_epoch,
+          record.timestamp,
+          record.headers};
+}
+
+}  // namespace fencepost::fencing

@@ -1,0 +1,178 @@
+// The group's and the consumer's keys are handled here; all others go to client::Configuration.
+#include "fencing/processor/settings.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+
+#include "client/configuration.h"
+#include "protocol/base/text.h"
+
+namespace fencepost::fencing {
+
+namespace {
+
+constexpr auto consumer_keys = std::to_array<std::string_view>({
+    "auto.offset.reset",
+    "fetch.max.wait.ms",
+    "group.id",
+    "group.instance.id",
+    "group.protocol",
+    "heartbeat.interval.ms",
+    "max.partition.fetch.bytes",
+    "max.poll.interval.ms",
+    "metadata.max.age.ms",
+    "partition.assignment.strategy",
+    "session.timeout.ms",
+    "socks5.proxy",
+    "transactional.id.prefix",
+});
+
+// Typed access to the consumer keys. An empty value means the default. It keeps the first error.
+class ConsumerSettings {
+ public:
+  explicit ConsumerSettings(const client::Settings& from_file) : file_(from_file) {}
+
+  // False for another key.
+  bool set(std::string_view name, std::string_view value) {
+    if (std::ranges::find(consumer_keys, name) == consumer_keys.end()) return false;
+    values_[std::string(name)] = value;
+    return true;
+  }
+  std::string text(const std::string& name, const std::string& fallback = {}) {
+    const std::string value = values_.contains(name) ? values_[name] : file_.text({name});
+    return value.empty() ? fallback : value;
+  }
+  std::int32_t number(const std::string& name, std::int32_t fallback) {
+    const std::int32_t value =
+        parse_number<std::int32_t>(text(name, std::to_string(fallback))).value_or(0);
+    if (value <= 0) reject(name, "a positive number");
+    return value;
+  }
+  // Whether the value is `other` and not `usual`, the default.
+  bool chooses(const std::string& name, const std::string& usual, const std::string& other) {
+    const std::string value = lower_case(text(name, usual));
+    if (value != usual && value != other) reject(name, usual + " or " + other);
+    return value == other;
+  }
+  void reject(const std::string& name, const std::string& wanted) {
+    file_.fail(invalid_argument(name + " must be " + wanted + ", not '" + text(name) + "'"));
+  }
+  [[nodiscard]] const std::optional<Error>& error() const { return file_.error(); }
+
+ private:
+  std::map<std::string, std::string> values_;
+  client::SettingReader file_;
+};
+
+Result<void> read_settings(const ProcessorOptions& options, client::Configuration& configuration,
+                           ConsumerSettings& consumer) {
+  if (!options.settings_file.empty()) {
+    if (Result<void> read = configuration.read_file(options.settings_file); !read) return read;
+  }
+  for (const std::string_view setting : options.settings) {
+    const std::size_t equals = setting.find('=');
+    if (equals != std::string_view::npos &&
+        consumer.set(trimmed(setting.substr(0, equals)), trimmed(setting.substr(equals + 1))))
+      continue;
+    if (Result<void> set = configuration.set(setting); !set) return set;
+  }
+  return {};
+}
+
+// Of a list of assignors, in librdkafka's or Java's names, the first supported one counts.
+client::GroupProtocol group_protocol(ConsumerSettings& consumer) {
+  if (consumer.chooses("group.protocol", "classic", "consumer"))
+    return client::GroupProtocol::consumer;
+  const std::string key = "partition.assignment.strategy";
+  for (const std::string& item : split_at(consumer.text(key, "range"), ',')) {
+    const std::string_view name = trimmed(item);
+    if (name == "range" || name.ends_with(".RangeAssignor")) return client::GroupProtocol::eager;
+    if (name == "cooperative-sticky" || name.ends_with(".CooperativeStickyAssignor"))
+      return client::GroupProtocol::cooperative;
+  }
+  consumer.reject(key, "range or cooperative-sticky");
+  return client::GroupProtocol::eager;
+}
+
+client::GroupMembershipOptions membership_of(const ProcessorOptions& options,
+                                             ConsumerSettings& consumer) {
+  client::GroupMembershipOptions membership;
+  client::GroupMemberOptions& member = membership.member;
+  member.group_id = consumer.text("group.id");
+  member.topics.push_back(options.input);
+  if (const std::string id = consumer.text("group.instance.id"); !id.empty())
+    member.group_instance_id = id;
+  member.session_timeout = milliseconds(consumer.number("session.timeout.ms", 45'000));
+  member.rebalance_timeout = milliseconds(consumer.number("max.poll.interval.ms", 300'000));
+  membership.protocol = group_protocol(consumer);
+  membership.heartbeat_interval = std::min(
+      member.session_timeout / 3, milliseconds(consumer.number("heartbeat.interval.ms", 3'000)));
+  membership.metadata_max_age = milliseconds(consumer.number("metadata.max.age.ms", 300'000));
+  return membership;
+}
+
+Result<void> resolve_connection(const client::Configuration& configuration,
+                                const std::string& proxy, ProcessorSettings& settings) {
+  Result<std::vector<client::Address>> bootstrap = configuration.bootstrap_servers();
+  if (!bootstrap) return bootstrap.error();
+  settings.bootstrap = std::move(*bootstrap);
+  if (settings.bootstrap.empty())
+    return invalid_argument("the setting bootstrap.servers is required");
+  Result<client::ConnectionOptions> connection = configuration.connection();
+  if (!connection) return connection.error();
+  settings.client.connection = std::move(*connection);
+  Result<std::optional<client::TlsOptions>> tls = configuration.tls();
+  if (!tls) return tls.error();
+  settings.transport = client::TcpTransport(std::move(*tls));
+  settings.transport.limit_patience(settings.client.connection.request_timeout);
+  if (proxy.empty()) return {};
+  const Result<std::vector<client::Address>> addresses = client::parse_addresses(proxy);
+  if (!addresses) return invalid_argument("socks5.proxy: " + addresses.error().text);
+  settings.transport.use_proxy(addresses->front());
+  return {};
+}
+
+}  // namespace
+
+Result<ProcessorSettings> resolve_settings(const ProcessorOptions& options, Fold fold) {
+  if (!fold) return invalid_argument("a Processor needs a fold");
+  if (options.input.empty() || options.snapshots.empty() || options.input == options.snapshots)
+    return invalid_argument("a Processor needs an input topic and a different snapshot topic");
+  client::Configuration configuration;
+  ConsumerSettings consumer(configuration.settings());
+  if (Result<void> read = read_settings(options, configuration, consumer); !read)
+    return read.error();
+  ProcessorSettings settings;
+  if (Result<void> resolved =
+          resolve_connection(configuration, consumer.text("socks5.proxy"), settings);
+      !resolved)
+    return resolved.error();
+  if (consumer.text("group.id").empty())
+    consumer.reject("group.id", "the name of a consumer group");
+  const Result<client::TransactionalProducerOptions> producer = configuration.producer();
+  if (!producer) return producer.error();
+
+  settings.processor.membership = membership_of(options, consumer);
+  settings.processor.fence = options.fence;
+  PartitionTaskOptions& task = settings.processor.task;
+  task.fold = std::move(fold);
+  task.source_in_value = options.source_in_value;
+  task.flush = options.flush;
+  if (options.log) task.log = options.log;
+  task.fetch_wait = milliseconds(consumer.number("fetch.max.wait.ms", 100));
+  PartitionOwnerOptions& owner = task.owner;
+  owner.snapshots.topic = options.snapshots;
+  owner.transactional_id_prefix =
+      consumer.text("transactional.id.prefix", owner.transactional_id_prefix);
+  owner.transaction_timeout = producer->transaction_timeout;
+  owner.pipeline = producer->pipeline;
+  owner.safety = options.safety;
+  owner.starts_at_end = consumer.chooses("auto.offset.reset", "earliest", "latest");
+  owner.recovery.fetch_bytes_max =
+      consumer.number("max.partition.fetch.bytes", owner.recovery.fetch_bytes_max);
+  if (consumer.error()) return *consumer.error();
+  return settings;
+}
+
+}  // namespace fencepost::fencing

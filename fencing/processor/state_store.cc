@@ -1,0 +1,17 @@
+#include "fencing/processor/state_store.h"
+
+namespace fencepost::fencing {
+
+asio::awaitable<WriteOutcome> StateStore::checkpoint(std::vector<protocol::NewRecord> records,
+                                                     InputPosition position) {
+  std::vector<Snapshot> snapshots;
+  snapshots.reserve(records.size());
+  for (const protocol::NewRecord& it : records) snapshots.emplace_back(it.key.value(), it.value);
+  const std::vector<WriteOutcome> outcomes = co_await write_all(std::move(snapshots));
+  for (const WriteOutcome& outcome : outcomes)
+    if (!outcome.ok()) co_return outcome;
+  advance(position);
+  co_return co_await commit_when_due();
+}
+
+}  // namespace fencepost::fencing

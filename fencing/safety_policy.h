@@ -1,0 +1,28 @@
+// What to do when the topics or the group's offsets no longer guarantee an exact state. The
+// defaults refuse: the owner stops with an error that names the condition, and writes nothing.
+#pragma once
+
+namespace fencepost::fencing {
+
+enum class OffsetReset {
+  refuse,
+  earliest,  // the earliest input record that the snapshots are not known to contain
+  latest,    // the end of the input; the records before it are skipped
+};
+
+struct SafetyPolicy {
+  // There are snapshots but no committed offset, as after offsets.retention.minutes. Replaying
+  // input can bring back a removed key whose tombstone has been compacted away.
+  OffsetReset on_missing_offset = OffsetReset::refuse;
+  // Records are gone: the offset is out of range, the input was truncated, or either topic was
+  // deleted and recreated.
+  OffsetReset on_data_loss = OffsetReset::refuse;
+  // Whether the snapshot topic must be verified to have cleanup.policy=compact, and a recovery must
+  // end within its delete.retention.ms. If false, a violation is a warning.
+  bool requires_compaction = true;
+};
+
+// Continues in every case, with a warning.
+inline constexpr SafetyPolicy warn_only{OffsetReset::earliest, OffsetReset::earliest, false};
+
+}  // namespace fencepost::fencing

@@ -1,0 +1,218 @@
+#include "fencing/takeover.h"
+
+#include <iostream>
+
+#include "client/explained.h"
+#include "client/reader.h"
+#include "client/retry.h"
+#include "fencing/topic_check.h"
+
+namespace fencepost::fencing {
+
+namespace {
+
+using client::Task;
+using protocol::ErrorCode;
+
+// A program without a warning callback must still learn that its state is at risk.
+void warn_of_risk(const PartitionOwnerOptions& options, const std::string& text) {
+  if (options.recovery.on_warning)
+    options.recovery.on_warning(text);
+  else
+    std::clog << "fencepost: warning: " << text << '\n';
+}
+
+Task<protocol::OffsetFetchResponse> fetch_once(client::GroupMember* group,
+                                               const PartitionOwnerOptions* options,
+                                               bool* is_warned, bool fresh) {
+  client::MemberOverrides overrides;
+  overrides.call.fresh_lookup = fresh;
+  std::vector<TopicPartition> partitions(1, options->input);
+  Result<protocol::OffsetFetchResponse> fetched =
+      co_await group->offset_fetch(std::move(partitions), true, overrides);
+  const bool is_pending =
+      fetched.ok() && client::first_error(*fetched) == ErrorCode::unstable_offset_commit;
+  if (is_pending && options->recovery.on_warning && !std::exchange(*is_warned, true))
+    options->recovery.on_warning("an open transaction holds the offset of group " +
+                                 options->group_id + " on " + to_string(options->input) +
+                                 ": reading has to wait for its end");
+  co_return fetched;
+}
+
+Task<client::FetchedOffset> fetch_stable_offset(client::ClusterClient& cluster,
+                                                const PartitionOwnerOptions& options) {
+  // The lookup provides the topic id for OffsetFetch.
+  Result<std::shared_ptr<client::Connection>> leader = co_await cluster.leader_of(options.input);
+  if (!leader) co_return leader.error();
+  client::GroupMemberOptions group_options;
+  group_options.group_id = options.group_id;
+  client::GroupMember group(cluster, std::move(group_options));
+  client::RetryPolicy policy;
+  policy.time_max = options.recovery.stall_timeout;
+  policy.backoff_first = milliseconds(5);
+  policy.repeat_unknown_outcome = true;
+  policy.should_stop = options.recovery.should_stop;
+  bool is_warned = false;
+  client::Attempt<protocol::OffsetFetchResponse> attempt = [&](bool fresh) {
+    return fetch_once(&group, &options, &is_warned, fresh);
+  };
+  Result<protocol::OffsetFetchResponse> fetched =
+      co_await client::run_with_retries(cluster.clock(), policy, options.pipeline.seed, attempt);
+  if (!fetched) co_return fetched.error();
+  const ErrorCode code = client::first_error(*fetched);
+  if (code != ErrorCode::none)
+    co_return client::error_of(
+        "OffsetFetch of group " + options.group_id + " on " + to_string(options.input), code);
+  for (const client::FetchedOffset& it : client::fetched_offsets(*fetched))
+    if (it.partition == options.input) co_return it;
+  co_return client::FetchedOffset();
+}
+
+Task<InputPosition> input_boundary(client::ClusterClient& cluster,
+                                   const PartitionOwnerOptions& options, bool is_end) {
+  const std::int64_t timestamp = is_end ? client::latest_timestamp : client::earliest_timestamp;
+  const auto isolation =
+      is_end ? client::IsolationLevel::read_committed : client::IsolationLevel::read_uncommitted;
+  Result<std::int64_t> offset = co_await client::list_offset_within(
+      cluster, options.input, timestamp, isolation, options.recovery.stall_timeout,
+      options.recovery.should_stop);
+  if (!offset) co_return offset.error();
+  co_return InputPosition(*offset);
+}
+
+// After a truncation, a later leader's records have lower offsets than the lost ones.
+bool is_later(const InputPosition& one, const InputPosition& other) {
+  const bool epochs_decide =
+      one.leader_epoch >= 0 && other.leader_epoch >= 0 && one.leader_epoch != other.leader_epoch;
+  return epochs_decide ? one.leader_epoch > other.leader_epoch : one.offset > other.offset;
+}
+
+Task<InputPosition> resume_position(client::ClusterClient& cluster,
+                                    const PartitionOwnerOptions& options,
+                                    const client::FetchedOffset& committed,
+                                    const TakenOver& taken) {
+  UnsafeCondition condition;
+  condition.folded = folded_position(taken);
+  if (taken.is_input_recreated) {
+    condition.text = "topic " + options.input.topic + " was recreated after the snapshots in " +
+                     to_string(options.snapshots) + " were written";
+  } else if (is_recreated(parse_offset_metadata(committed.metadata).snapshots,
+                          taken.topic_ids.snapshots)) {
+    condition.text = "topic " + options.snapshots.topic +
+                     " is not the snapshot topic for which group " + options.group_id +
+                     " committed its offset: it was recreated or replaced";
+    if (taken.recovery.records_read > 0) condition.text += ", and its snapshots may lack keys";
+  } else if (committed.offset >= 0) {
+    // The offset can lag: an operator may have rewound it, or the coordinator may be stale.
+    const InputPosition position(committed.offset, committed.leader_epoch);
+    if (!is_later(condition.folded, position)) co_return position;
+    warn_of_risk(options, "the offset of group " + options.group_id + " on " +
+                              to_string(options.input) + " is " + std::to_string(position.offset) +
+                              ", behind its snapshots; resuming at " +
+                              std::to_string(condition.folded.offset));
+    co_return condition.folded;
+  } else if (taken.recovery.records_read == 0) {
+    co_return co_await input_boundary(cluster, options, options.starts_at_end);
+  } else {
+    // Another owner may have made the first commit while the snapshots were being read.
+    Result<client::FetchedOffset> again = co_await fetch_stable_offset(cluster, options);
+    if (!again) co_return again.error();
+    if (again->offset >= 0)
+      co_return Error{ErrorKind::stalled, "another owner committed during the takeover"};
+    condition.is_data_loss = false;
+    condition.text = to_string(options.snapshots) + " has snapshots, but group " +
+                     options.group_id + " has no committed offset for " + to_string(options.input) +
+                     " (expired or deleted), so a replay can bring removed keys back";
+  }
+  co_return co_await reset_position(cluster, options, std::move(condition));
+}
+
+// The cleaner may drop a tombstone after delete.retention.ms, when the value before it has been
+// read.
+Task<Recovery> recover_from_compacted_topic(client::ClusterClient& cluster,
+                                            const PartitionOwnerOptions& options) {
+  Result<TopicCheck> check = co_await check_snapshot_topic(cluster, options.snapshots);
+  if (!check) co_return check.error();
+  const bool is_strict = options.safety.requires_compaction;
+  if (!check->problem.empty() && is_strict) co_return Error{ErrorKind::refused, check->problem};
+  if (!check->problem.empty()) warn_of_risk(options, check->problem);
+  const Instant begin = cluster.clock().now();
+  Result<Recovery> recovery =
+      co_await recover_snapshots(cluster, options.snapshots, options.recovery);
+  const std::int64_t elapsed_ms = to_milliseconds(cluster.clock().now() - begin);
+  if (!recovery || elapsed_ms <= check->delete_retention_ms) co_return recovery;
+  const std::string text = "the recovery of " + to_string(options.snapshots) +
+                           " took longer than the topic's delete.retention.ms (" +
+                           std::to_string(check->delete_retention_ms) +
+                           ") and may have missed tombstones; raise that setting";
+  if (is_strict) co_return Error{ErrorKind::stalled, text};
+  warn_of_risk(options, text);
+  co_return recovery;
+}
+
+}  // namespace
+
+InputPosition folded_position(const TakenOver& taken) {
+  const std::optional<SnapshotSource>& source = taken.recovery.newest_source;
+  if (!source || is_recreated(source->topic_id, taken.topic_ids.input)) return 0;
+  return {source->offset + 1, source->leader_epoch};
+}
+
+Task<InputPosition> committed_offset(client::ClusterClient& cluster,
+                                     const PartitionOwnerOptions& options) {
+  Result<client::FetchedOffset> committed = co_await fetch_stable_offset(cluster, options);
+  if (!committed) co_return committed.error();
+  if (committed->offset >= 0) co_return InputPosition(committed->offset, committed->leader_epoch);
+  co_return co_await input_boundary(cluster, options, false);
+}
+
+Task<InputPosition> reset_position(client::ClusterClient& cluster,
+                                   const PartitionOwnerOptions& options,
+                                   UnsafeCondition condition) {
+  const OffsetReset reset =
+      condition.is_data_loss ? options.safety.on_data_loss : options.safety.on_missing_offset;
+  const std::string policy = condition.is_data_loss ? "on_data_loss" : "on_missing_offset";
+  if (reset == OffsetReset::refuse)
+    co_return Error{ErrorKind::refused, condition.text + "; to continue anyway, set the policy " +
+                                            policy + " to earliest or latest"};
+  Result<InputPosition> position =
+      co_await input_boundary(cluster, options, reset == OffsetReset::latest);
+  if (!position) co_return position;
+  if (condition.folded >= *position) position = condition.folded;
+  if (condition.may_be_beyond_end) {
+    Result<InputPosition> end = co_await input_boundary(cluster, options, true);
+    if (!end) co_return end;
+    if (*end <= *position) position = end;
+  }
+  warn_of_risk(options, condition.text + "; " + to_string(options.input) + " resumes at offset " +
+                            std::to_string(position->offset) + " by the policy " + policy);
+  co_return position;
+}
+
+Task<TakenOver> read_partition_state(client::ClusterClient& cluster,
+                                     const PartitionOwnerOptions& options) {
+  Result<client::FetchedOffset> committed = co_await fetch_stable_offset(cluster, options);
+  if (!committed) co_return committed.error();
+  TakenOver taken;
+  taken.topic_ids.input = cluster.topic_id(options.input.topic);
+  Result<Recovery> recovery = co_await recover_from_compacted_topic(cluster, options);
+  if (!recovery) co_return recovery.error();
+  taken.recovery = std::move(*recovery);
+  taken.topic_ids.snapshots = cluster.topic_id(options.snapshots.topic);
+  const TopicIds committed_ids = parse_offset_metadata(committed->metadata);
+  Uuid last_input = committed_ids.input;
+  if (last_input.is_zero() && taken.recovery.newest_source)
+    last_input = taken.recovery.newest_source->topic_id;
+  if (last_input.is_zero()) last_input = options.last_input_id;
+  taken.is_input_recreated = is_recreated(last_input, taken.topic_ids.input);
+  Result<InputPosition> position = co_await resume_position(cluster, options, *committed, taken);
+  if (!position) co_return position.error();
+  taken.position = *position;
+  const bool is_first_start = committed->offset < 0 && taken.recovery.records_read == 0;
+  taken.needs_commit =
+      is_first_start ? options.starts_at_end
+                     : position->offset != committed->offset || committed_ids != taken.topic_ids;
+  co_return taken;
+}
+
+}  // namespace fencepost::fencing

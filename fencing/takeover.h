@@ -1,0 +1,32 @@
+// The reading half of a takeover: the group's offset, the snapshot topic's configuration, the
+// snapshots, and from these the position at which the input resumes. Fencing comes before it.
+#pragma once
+
+#include <string>
+
+#include "fencing/partition_owner.h"
+
+namespace fencepost::fencing {
+
+// Errors: refused by the safety policy; those of recover_snapshots() and of a call.
+client::Task<TakenOver> read_partition_state(client::ClusterClient& cluster,
+                                             const PartitionOwnerOptions& options);
+
+// The position behind the newest record that the snapshots' headers name; 0 without one.
+InputPosition folded_position(const TakenOver& taken);
+
+// A condition under which the state may be inexact.
+struct UnsafeCondition {
+  [[no_unique_address]] std::string text;  // what was found
+  bool is_data_loss = true;                // false: a missing offset
+  InputPosition folded = 0;                // input below it is known to be in the snapshots
+  bool may_be_beyond_end = false;          // `folded` may; the input then resumes at its end
+};
+
+// Applies the safety policy: warns and returns where the input resumes. Errors: refused by the
+// policy; those of a call.
+client::Task<InputPosition> reset_position(client::ClusterClient& cluster,
+                                           const PartitionOwnerOptions& options,
+                                           UnsafeCondition condition);
+
+}  // namespace fencepost::fencing

@@ -1,0 +1,71 @@
+#include "fencing/topic_check.h"
+
+#include "client/explained.h"
+#include "protocol/base/text.h"
+#include "protocol/messages/describe_configs.h"
+
+namespace fencepost::fencing {
+
+namespace {
+
+protocol::DescribeConfigsRequest cleanup_configs_request(const std::string& topic) {
+  constexpr std::int8_t topic_resource = 2;
+  protocol::DescribeConfigsRequest request;
+  auto& resource = request.resources.emplace_back();
+  resource.resource_type = topic_resource;
+  resource.resource_name = topic;
+  resource.configuration_keys = std::vector<std::string>{"cleanup.policy", "delete.retention.ms"};
+  return request;
+}
+
+}  // namespace
+
+client::Task<PartitionCounts> count_partitions(client::ClusterClient& cluster, std::string input,
+                                               std::string snapshots) {
+  std::vector<std::string> topics(1, input);
+  topics.push_back(std::move(snapshots));
+  Result<protocol::MetadataResponse> metadata =
+      co_await cluster.refresh_metadata(std::move(topics));
+  if (!metadata) co_return metadata.error();
+  PartitionCounts counts;
+  for (const auto& topic : metadata->topics) {
+    if (topic.error_code != protocol::ErrorCode::none)
+      co_return client::error_of("Metadata of " + topic.name.value_or(""), topic.error_code);
+    (topic.name == input ? counts.input : counts.snapshots) =
+        static_cast<std::int32_t>(topic.partitions.size());
+  }
+  co_return counts;
+}
+
+client::Task<TopicCheck> check_snapshot_topic(client::ClusterClient& cluster,
+                                              TopicPartition partition) {
+  protocol::DescribeConfigsRequest request = cleanup_configs_request(partition.topic);
+  Result<protocol::DescribeConfigsResponse> response =
+      co_await cluster.call_leader(partition, std::move(request));
+  if (!response && is_retriable(response.error())) co_return response.error();
+  TopicCheck check;
+  check.problem =
+      "cannot verify that snapshot topic " + partition.topic + " has cleanup.policy=compact";
+  if (!response) check.problem += ": " + response.error().text;
+  if (!response || response->results.empty()) co_return check;
+  const auto& result = response->results.front();
+  if (result.error_code != protocol::ErrorCode::none)
+    check.problem += ": " + to_string(result.error_code);
+  if (protocol::is_retriable(result.error_code)) co_return Error{ErrorKind::stalled, check.problem};
+  if (result.error_code == protocol::ErrorCode::topic_authorization_failed)
+    check.problem += "; grant DescribeConfigs on the topic";
+  for (const auto& config : result.configs) {
+    const std::string value = config.value.value_or("");
+    if (config.name == "delete.retention.ms")
+      check.delete_retention_ms = parse_number<std::int64_t>(value).value_or(INT64_MAX);
+    if (config.name != "cleanup.policy") continue;
+    check.problem = trimmed(value) == "compact"
+                        ? ""
+                        : "snapshot topic " + partition.topic + " has cleanup.policy=" + value +
+                              ", so retention can delete keys that have not changed; set "
+                              "cleanup.policy=compact";
+  }
+  co_return check;
+}
+
+}  // namespace fencepost::fencing

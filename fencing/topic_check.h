@@ -1,0 +1,31 @@
+// Checks that a topic can hold snapshots. Retention by time or size would delete every key that has
+// not changed for a while.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "client/cluster_client.h"
+
+namespace fencepost::fencing {
+
+struct PartitionCounts {
+  std::int32_t input = 0;
+  std::int32_t snapshots = 0;
+};
+
+// Refreshes the metadata of both topics. Errors: refused for a missing topic; those of a call.
+client::Task<PartitionCounts> count_partitions(client::ClusterClient& cluster, std::string input,
+                                               std::string snapshots);
+
+struct TopicCheck {
+  std::string problem;  // with its remedy; empty when the topic is compacted and nothing else
+  std::int64_t delete_retention_ms = INT64_MAX;
+};
+
+// Sends DescribeConfigs to the partition's leader. A configuration that this user may not read is a
+// `problem`. Errors: those of a call.
+client::Task<TopicCheck> check_snapshot_topic(client::ClusterClient& cluster,
+                                              TopicPartition partition);
+
+}  // namespace fencepost::fencing
