@@ -36,15 +36,14 @@ nlohmann::ordered_json json_of(std::string_view text) {
   return {{"base64", to_base64(as_bytes(text))}};
 }
 
-std::string to_json_lines(const fencing::Recovery& recovery) {
-  std::string text;
+template <class Write>
+void write_json_lines(const fencing::Recovery& recovery, Write write) {
   for (const auto& [key, value] : recovery.snapshots) {
     nlohmann::ordered_json line;
     line["key"] = json_of(key);
     line["value"] = json_of(value.text());
-    text += escape_json_controls(line.dump()) + "\n";
+    write(escape_json_controls(line.dump()) + "\n");
   }
-  return text;
 }
 
 void show_progress(const fencing::RecoveryProgress& progress) {
@@ -61,14 +60,13 @@ fencing::RecoveryOptions recovery_options(Duration stall_timeout) {
 }
 
 int write_out(const RecoverOptions& options, const fencing::Recovery& recovery) {
-  const std::string lines = to_json_lines(recovery);
   if (options.output.empty()) {
-    fmt::print("{}", lines);
+    write_json_lines(recovery, [](const std::string& line) { fmt::print("{}", line); });
     // What did not arrive is not summed up; main() says why.
     if (std::fflush(stdout) != 0) return exit_not_held;
   } else {
     std::ofstream file(options.output, std::ios::binary);
-    file << lines;
+    write_json_lines(recovery, [&file](const std::string& line) { file << line; });
     file.close();
     if (!file)
       return report_error("recover", Error{ErrorKind::io, "cannot write " + options.output});
