@@ -134,13 +134,12 @@ void add_bench(CLI::App& app, int& exit_code) {
   CLI::App* bench = app.add_subcommand("bench", "Measure the client against a cluster");
   bench->require_subcommand(1);
   CLI::App* contestant = bench->add_subcommand(
-      "contestant", "One measurement a line of standard input, as 'group 256 500 100'");
+      "contestant", "Run one measurement per line of standard input, such as 'group 256 500 100'");
   options->cluster.add_to(*contestant);
   contestant->add_option("--input", options->workload.input, "Topic whose offsets are committed")
       ->required();
-  contestant->add_option("--output", options->workload.output, "Topic that is written to")
-      ->required();
-  contestant->add_option("--name", options->workload.name, "Of the group and the producers")
+  contestant->add_option("--output", options->workload.output, "Topic to write to")->required();
+  contestant->add_option("--name", options->workload.name, "Name for the group and producers")
       ->required();
   add_experiments(*bench, exit_code);
   contestant->callback([options, &exit_code] { exit_code = run_contestant(*options); });

@@ -240,36 +240,38 @@ int run(ConformOptions options) {
 void add_conform(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<ConformOptions>();
   CLI::App* conform = app.add_subcommand(
-      "conform", "Play random programs to a cluster and to the minibroker; every answer compared");
+      "conform", "Send random requests to a cluster and the minibroker, and compare responses");
   conform->footer(
-      "For test clusters: it makes topics, groups and ACLs whose names begin with conform-, and\n"
+      "Test clusters only: it creates topics, groups and ACLs whose names begin with conform-, "
+      "and\n"
       "deletes the topics at the end.");
   options->cluster.add_to(*conform);
-  CLI::Option* against =
-      conform->add_option("--against", options->against, "A second cluster, not the minibroker");
+  CLI::Option* against = conform->add_option("--against", options->against,
+                                             "Compare with this cluster instead of the minibroker");
   conform->add_option("--as-version", options->as_version,
-                      "Kafka release that the minibroker behaves as; default: as the cluster");
+                      "Kafka release that the minibroker emulates (default: the cluster's)");
   conform
       ->add_option("--feature", options->opponent.features,
-                   "Level of a feature of the minibroker, as transaction.version=0")
+                   "Feature level of the minibroker, such as transaction.version=0")
       ->excludes(against);
   conform
       ->add_option("-c,--config", options->opponent.configuration,
-                   "Setting of the minibroker by Kafka's name, as key=value")
+                   "Kafka broker setting for the minibroker, as key=value")
       ->excludes(against);
-  conform->add_option("--seed", options->match.seed, "Of the first program")
+  conform->add_option("--seed", options->match.seed, "Seed of the first program")
       ->check(CLI::NonNegativeNumber)
       ->capture_default_str();
-  conform->add_option("--programs", options->match.programs, "How many")
+  conform
+      ->add_option("--programs", options->match.programs, "Number of programs (request sequences)")
       ->check(CLI::PositiveNumber)
       ->capture_default_str();
-  conform->add_option("--steps", options->match.steps, "Of each program")
+  conform->add_option("--steps", options->match.steps, "Number of steps per program")
       ->check(CLI::PositiveNumber)
       ->capture_default_str();
-  conform->add_option("--replay", options->replay_file, "Play the program in this file again");
+  conform->add_option("--replay", options->replay_file, "Replay the program in this file");
   conform->add_option("--out", options->output_file,
                       "Write the shortest differing program to this file");
-  conform->add_flag("--json", options->is_json, "One JSON object an API, and a summary");
+  conform->add_flag("--json", options->is_json, "Print one JSON object per API, and a summary");
   conform->callback([options, &exit_code] { exit_code = run(*options); });
 }
 

@@ -124,14 +124,15 @@ void add_run(CLI::App& app, int& exit_code) {
   command->cluster.add_to(*run_app);
   run_app->get_option("--bootstrap")
       ->description("Run against this cluster, HOST:PORT[,HOST:PORT], not the simulated one");
-  run_app->add_option("--seed", command->seed, "Instead of the seed in each file")
+  run_app->add_option("--seed", command->seed, "Override the seed of each file")
       ->check(CLI::NonNegativeNumber);
   run_app->add_option("--as-version", command->as_version,
-                      "Kafka release that the simulated brokers behave as");
+                      "Kafka release that the simulated brokers emulate");
   run_app->add_option("--html", command->html,
                       "Also write a page that shows the run step by step in a browser");
-  CLI::Option* quiet = run_app->add_flag("--quiet", command->is_quiet, "One line a scenario");
-  run_app->add_flag("--json", command->is_json, "One JSON object a step, and a summary")
+  CLI::Option* quiet =
+      run_app->add_flag("--quiet", command->is_quiet, "Print one line per scenario");
+  run_app->add_flag("--json", command->is_json, "Print one JSON object per step, and a summary")
       ->excludes(quiet);
   run_app->add_flag("--schema", command->shows_schema,
                     "Print the JSON Schema of scenario files, for editors");

@@ -75,20 +75,21 @@ void add_security_options(CLI::App& command, SecurityOptions& options) {
                   "PROTOCOL://HOST:PORT instead of --port; PLAINTEXT, SSL, SASL_PLAINTEXT or "
                   "SASL_SSL")
       ->allow_extra_args(false);
-  command.add_option("--users", options.users_file, "File of users for SASL: name:password a line")
+  command
+      .add_option("--users", options.users_file, "File of SASL users, one name:password per line")
       ->needs("--listener");
   command
       .add_option("--user", options.users,
-                  "A user for SASL: name:password; process lists show it, unlike --users")
+                  "SASL user as name:password; visible in process lists, unlike --users")
       ->allow_extra_args(false)
       ->needs("--listener");
   command
       .add_option("--certificate", options.certificate_file,
-                  "PEM file: the certificate of TLS listeners with its chain")
+                  "PEM file with the certificate chain for TLS listeners")
       ->needs("--listener");
   command
       .add_option("--key", options.key_file,
-                  "PEM file: its private key (default: in the file of --certificate)")
+                  "PEM file with the private key (default: the --certificate file)")
       ->needs("--certificate");
   command
       .add_option("--key-password-file", options.key_password_file,
@@ -96,9 +97,9 @@ void add_security_options(CLI::App& command, SecurityOptions& options) {
       ->needs("--certificate");
   command
       .add_option("--client-ca", options.authorities_file,
-                  "PEM file: who vouches for the certificates of clients")
+                  "PEM file with the CAs trusted for client certificates")
       ->needs("--certificate");
-  command.add_option("--client-auth", options.client_auth, "Whether clients show certificates")
+  command.add_option("--client-auth", options.client_auth, "TLS client authentication")
       ->needs("--certificate")
       ->check(CLI::IsMember({"none", "requested", "required"}))
       ->capture_default_str();

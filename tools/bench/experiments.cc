@@ -165,12 +165,12 @@ int run(const ExperimentOptions& options) {
 void add_experiments(CLI::App& bench, int& exit_code) {
   auto options = std::make_shared<ExperimentOptions>();
   CLI::App* experiments = bench.add_subcommand(
-      "experiments", "What transactions and group commit cost: the design's experiments A and B");
+      "experiments", "Measure the cost of transactions (A) and group commit (B)");
   options->cluster.add_to(*experiments);
-  experiments->add_option("--runs", options->runs, "Of each cell; the quickest counts")
+  experiments->add_option("--runs", options->runs, "Runs per measurement; the fastest counts")
       ->check(CLI::Range(1, 100))
       ->capture_default_str();
-  experiments->add_flag("--json", options->is_json, "One JSON object a line");
+  experiments->add_flag("--json", options->is_json, "Print one JSON object per line");
   experiments->add_option("--svg", options->svg_file, "Write a bar chart to this file");
   experiments->callback([options, &exit_code] { exit_code = run(*options); });
 }
