@@ -214,6 +214,10 @@ std::optional<PartitionState> Cluster::partition(const std::string& topic, int i
                                                  std::int64_t newest) const {
   return world_->partition({topic, index}, newest);
 }
+SharedBytes Cluster::replicated_batches(const TopicPartition& partition,
+                                        std::int64_t offset) const {
+  return world_->replicated_batches(partition, offset);
+}
 std::vector<ProducerState> Cluster::producers(const std::string& topic, int index) const {
   return world_->producers({topic, index});
 }

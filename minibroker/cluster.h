@@ -199,6 +199,9 @@ class Cluster {
   std::vector<PartitionState> partitions(std::int64_t newest = all_offsets) const;
   std::optional<PartitionState> partition(const std::string& topic, int index,
                                           std::int64_t newest = all_offsets) const;
+  // The record batches from that offset up to the high watermark, from any broker that acts as the
+  // leader, even if the controller has fenced it.
+  SharedBytes replicated_batches(const TopicPartition& partition, std::int64_t offset) const;
   // By producer id; empty when the partition has no leader.
   std::vector<ProducerState> producers(const std::string& topic, int index) const;
   std::vector<TransactionState> transactions() const;

@@ -120,6 +120,20 @@ const PartitionLog* World::leader_log(const TopicPartition& partition) const {
   return replica == hosted.end() ? nullptr : &replica->second.log;
 }
 
+SharedBytes World::replicated_batches(const TopicPartition& partition, std::int64_t offset) const {
+  for (const auto& [id, node] : nodes_) {
+    const auto& hosted = node.broker.replicas().all();
+    const auto replica = hosted.find(partition);
+    if (replica == hosted.end() || replica->second.leader_id != id) continue;
+    const PartitionLog& log = replica->second.log;
+    if (offset >= log.high_watermark()) continue;
+    const std::size_t first = log.batches().find(offset);
+    const std::size_t end = log.batches().find(log.high_watermark());
+    if (first < end) return log.batches().range(first, end);
+  }
+  return {};
+}
+
 std::vector<ProducerState> World::producers(const TopicPartition& partition) const {
   std::vector<ProducerState> states;
   const PartitionLog* log = leader_log(partition);

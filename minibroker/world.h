@@ -78,6 +78,7 @@ class World {
   std::vector<PartitionState> partitions(std::int64_t newest) const;
   std::optional<PartitionState> partition(const TopicPartition& partition,
                                           std::int64_t newest) const;
+  SharedBytes replicated_batches(const TopicPartition& partition, std::int64_t offset) const;
   std::vector<ProducerState> producers(const TopicPartition& partition) const;
   std::vector<TransactionState> transactions() const;
   std::vector<GroupState> groups() const;

@@ -223,10 +223,16 @@ int explore(const ExploreCommand& command) {
   if (!command.as_version.empty())
     if (const auto era = scenario::era_named(command.as_version); !era)
       return refuse("fencepost explore: " + era.error().text);
-  const auto scenarios = read_scenarios(command.files, [&command](const scenario::Scenario& it) {
+  auto scenarios = read_scenarios(command.files, [&command](const scenario::Scenario& it) {
     return command.is_table ? scenario::table_refusals(it) : scenario::explore_refusals(it);
   });
   if (!scenarios) return exit_wrong_input;
+  for (scenario::Scenario& it : *scenarios)
+    std::erase_if(it.variants, [&it](const scenario::Variant& variant) {
+      if (!scenario::runs_processor(it, variant)) return false;
+      complain("{}: variant {} is skipped: it runs a real Processor\n", it.file, variant.name);
+      return true;
+    });
   if (command.is_table) {
     std::optional<std::string> as_version;
     if (!command.as_version.empty()) as_version = command.as_version;
@@ -246,19 +252,22 @@ void add_explore(CLI::App& app, int& exit_code) {
   CLI::Option* out = explore_app->add_option(
       "--out", command->out, "Write the counterexample of one scenario file to this file");
   CLI::Option* random = explore_app->add_option(
-      "--random", command->random, "Sample so many schedules beyond the bounds instead");
-  explore_app->add_option("--seed", command->seed, "Of the samples")->check(CLI::NonNegativeNumber);
-  explore_app->add_option("--jobs", command->jobs, "Processes")->check(CLI::Range(1, 256));
+      "--random", command->random, "Sample this many random schedules, beyond the bounds");
+  explore_app->add_option("--seed", command->seed, "Seed for --random")
+      ->check(CLI::NonNegativeNumber);
+  explore_app->add_option("--jobs", command->jobs, "Number of parallel processes")
+      ->check(CLI::Range(1, 256));
   explore_app->add_option("--as-version", command->as_version,
-                          "Kafka release that the simulated brokers behave as");
+                          "Kafka release that the simulated brokers emulate");
   explore_app
       ->add_flag("--table", command->is_table,
-                 "Cut the last step at every moment, and print what each crash leaves")
+                 "Crash the broker at each cut point of the last step, and print the outcomes")
       ->excludes(out)
       ->excludes(random);
-  explore_app->add_flag("--json", command->is_json, "One JSON object a variant, or a cut");
+  explore_app->add_flag("--json", command->is_json,
+                        "Print one JSON object per variant or cut point");
   explore_app->add_flag("--defects", command->lists_defects,
-                        "List the mistakes that `defect: name` has the brokers make");
+                        "List the broker bugs that `defect: name` can inject");
   explore_app->callback([command, &exit_code] {
     if (command->lists_defects)
       list_defects();

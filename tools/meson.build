@@ -4,6 +4,8 @@
 # in the broker.
 hardly_optimised = get_option('optimization') == '3' ? ['optimization=1'] : []
 
+subdir('simulation')
+
 scenario_sources = files(
   'scenario/actor.cc',
   'scenario/admin_verbs.cc',
@@ -58,13 +60,13 @@ scenario_sources = files(
   'scenario/report.cc',
   'scenario/schema.cc',
   'scenario/settings.cc',
-  'scenario/simulated_world.cc',
   'scenario/stage.cc',
   'scenario/state_lines.cc',
   'scenario/values.cc',
   'scenario/words.cc',
+  'scenario/processor_verbs.cc',
 )
-scenario_dependencies = [minibroker_server, client, fencing, dependency('fmt'), dependency('yaml-cpp'),
+scenario_dependencies = [minibroker_server, client, fencing, simulation, dependency('fmt'), dependency('yaml-cpp'),
   dependency('nlohmann_json')]
 # The tables have names of their own for the types of arguments.
 verbs_lib = static_library('verbs', 'scenario/actor_verb_table.cc', 'scenario/verbs.cc',
@@ -161,5 +163,7 @@ tools_sources = files(
   'txn/prometheus.cc',
   'txn/running.cc',
   'txn/summaries.cc',
+  'torture/options.cc',
+  'torture/simulated.cc',
 )
 tools_dependencies = [client, fencing_example, torture_parts, minibroker_server, conform, page, scenario, tables, wire, dependency('fmt'), dependency('CLI11')]

@@ -8,13 +8,14 @@
 namespace fencepost::tools {
 
 client::Task<void> create_topics(client::ClusterClient& cluster, std::vector<std::string> names,
-                                 int partitions, int replicas) {
+                                 int partitions, int replicas, bool is_compacted) {
   protocol::CreateTopicsRequest request;
   for (const std::string& name : names) {
     auto& topic = request.topics.emplace_back();
     topic.name = name;
     topic.num_partitions = partitions;
     topic.replication_factor = static_cast<std::int16_t>(replicas);
+    if (is_compacted) topic.configs.push_back({"cleanup.policy", "compact", {}});
   }
   Result<protocol::CreateTopicsResponse> created = co_await cluster.call_any(std::move(request));
   if (!created) co_return created.error();

@@ -13,7 +13,7 @@ namespace fencepost::tools {
 // All alike; their partitions have leaders then. Error refused: one of them; the others are there
 // then.
 client::Task<void> create_topics(client::ClusterClient& cluster, std::vector<std::string> names,
-                                 int partitions, int replicas);
+                                 int partitions, int replicas, bool is_compacted = false);
 
 // Whether the cluster has that partition, asked once: a person who mistypes wants to know at once.
 // Errors: refused when it has not; those of a call.

@@ -19,6 +19,7 @@
 #include "tools/exit_code.h"
 #include "tools/scenario/values.h"
 #include "tools/topics.h"
+#include "tools/torture/options.h"
 #include "tools/torture/proxy.h"
 #include "tools/torture/topics.h"
 #include "tools/torture/worker_process.h"
@@ -29,22 +30,6 @@ namespace {
 
 using client::Task;
 
-struct TortureOptions {
-  ClusterOptions cluster;
-  std::string duration = "60s";
-  std::string protocol = "eager";
-  std::string fence = "generation";
-  std::string log_folder;
-  std::uint64_t seed = 1;
-  int workers = 3;
-  int partitions = 4;
-  int replicas = 1;
-  int keys = 20;
-  int events_per_second = 200;
-};
-
-// Of members of the classic protocol.
-constexpr Duration classic_session_timeout = std::chrono::seconds(6);
 // For a worker that is asked to end: the last commit, and leaving the group.
 constexpr Duration patience_at_end = std::chrono::seconds(20);
 
@@ -79,47 +64,6 @@ struct Torture {
         from + static_cast<std::int64_t>(random.below(static_cast<std::uint64_t>(to - from))));
   }
 };
-
-std::vector<std::string> worker_arguments(const TortureOptions& options,
-                                          const TortureTopics& topics,
-                                          const client::Address& proxy) {
-  const std::string session = fmt::format("{}ms", to_milliseconds(classic_session_timeout));
-  std::vector<std::string> arguments{"fencepost",
-                                     "worker",
-                                     "--bootstrap",
-                                     options.cluster.bootstrap,
-                                     "--group",
-                                     topics.group,
-                                     "--input",
-                                     topics.input,
-                                     "--snapshots",
-                                     topics.snapshots,
-                                     "--protocol",
-                                     options.protocol,
-                                     "--fence",
-                                     options.fence,
-                                     "--session-timeout",
-                                     session,
-                                     "--proxy",
-                                     to_string(proxy),
-                                     "--commit-interval",
-                                     "500ms",
-                                     "--transaction-timeout",
-                                     "10s",
-                                     "--transactional-id-prefix",
-                                     topics.group,
-                                     "--parent",
-                                     std::to_string(getpid())};
-  if (!options.cluster.property_file.empty()) {
-    arguments.push_back("--command-config");
-    arguments.push_back(options.cluster.property_file);
-  }
-  for (const std::string& setting : options.cluster.settings) {
-    arguments.push_back("-X");
-    arguments.push_back(setting);
-  }
-  return arguments;
-}
 
 void report_strike(Torture& torture, Instant begin, std::size_t worker, const std::string& what) {
   const double seconds = std::chrono::duration<double>(torture.clock().now() - begin).count();
@@ -289,9 +233,13 @@ asio::awaitable<void> keep_producing(Torture* torture) {
 Task<void> make_topics(ClusterCommand* command, TortureTopics topics) {
   Result<void> reached = co_await command->wait_for_broker();
   if (!reached) co_return reached.error();
-  std::vector<std::string> names{topics.input, topics.snapshots};
-  co_return co_await create_topics(command->cluster(), std::move(names), topics.partitions,
-                                   topics.replicas);
+  std::vector<std::string> names(1, topics.input);
+  Result<void> made =
+      co_await create_topics(command->cluster(), names, topics.partitions, topics.replicas);
+  if (!made) co_return made;
+  names.front() = topics.snapshots;
+  co_return co_await create_topics(command->cluster(), names, topics.partitions, topics.replicas,
+                                   true);
 }
 
 // The last word is a worker's that has all partitions and all events: after the sessions of the
@@ -372,9 +320,9 @@ Result<void> add_workers(Torture& torture, const std::filesystem::path& folder) 
     Result<client::Address> address = proxy->listen();
     if (!address) return address.error();
     torture.proxies.push_back(std::move(proxy));
-    torture.workers.push_back(
-        std::make_unique<WorkerProcess>(worker_arguments(torture.options, torture.topics, *address),
-                                        folder / ("worker-" + std::to_string(i) + ".log")));
+    torture.workers.push_back(std::make_unique<WorkerProcess>(
+        worker_arguments(torture.options, torture.topics, *address),
+        folder / ("worker-" + std::to_string(i) + ".log"), torture.options.program));
   }
   return {};
 }
@@ -386,12 +334,13 @@ void interrupt(Torture& torture) {
 }
 
 int report(const std::vector<std::string>& broken) {
-  for (const std::string& claim : broken) fmt::print("BROKEN  {}\n", claim);
+  for (const std::string& claim : broken) say("BROKEN  " + claim);
   if (broken.empty()) fmt::print("every claim holds\n");
   return broken.empty() ? exit_held : exit_not_held;
 }
 
 int run(const TortureOptions& options) {
+  if (options.simulated.is_chosen) return options.simulated.run(options.seed, options.fence);
   const Result<Duration> duration = scenario::parse_duration(options.duration);
   if (!duration)
     return report_error("torture", invalid_argument("--duration: " + duration.error().text));
@@ -429,27 +378,30 @@ int run(const TortureOptions& options) {
 
 void add_torture(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<TortureOptions>();
-  CLI::App* torture = app.add_subcommand("torture",
-                                         "Stop, cut off and kill real workers by a seeded plan, "
-                                         "then check every claim from the topics");
+  CLI::App* torture = app.add_subcommand(
+      "torture",
+      "Pause, cut off and kill workers, on a real cluster or simulated, and check their state");
   options->cluster.add_to(*torture);
   // The workers go through proxies of ours, which connect directly.
   torture->remove_option(torture->get_option("--proxy"));
-  torture->add_option("--duration", options->duration, "How long")->capture_default_str();
-  torture->add_option("--seed", options->seed, "Of the plan and the events")
+  torture->add_option("--duration", options->duration, "How long faults are injected")
+      ->capture_default_str();
+  torture->add_option("--seed", options->seed, "Seed for the faults and the input")
       ->check(CLI::NonNegativeNumber)
       ->capture_default_str();
-  torture->add_option("--workers", options->workers, "Processes")
+  torture->add_option("--workers", options->workers, "Number of worker processes")
       ->check(CLI::Range(1, 100))
       ->capture_default_str();
-  torture->add_option("--partitions", options->partitions, "Of each topic")
+  torture->add_option("--partitions", options->partitions, "Partitions of each topic")
       ->check(CLI::Range(1, 1000))
       ->capture_default_str();
-  torture->add_option("--replicas", options->replicas, "Of each partition")->capture_default_str();
-  torture->add_option("--keys", options->keys, "Different ones")
+  torture->add_option("--replicas", options->replicas, "Replication factor")->capture_default_str();
+  torture->add_option("--keys", options->keys, "Number of distinct keys")
       ->check(CLI::Range(1, 1000000))
       ->capture_default_str();
-  torture->add_option("--events-per-second", options->events_per_second, "Over all partitions")
+  torture
+      ->add_option("--events-per-second", options->events_per_second,
+                   "Input rate over all partitions")
       ->check(CLI::Range(1, 100000))
       ->capture_default_str();
   torture
@@ -460,7 +412,13 @@ void add_torture(CLI::App& app, int& exit_code) {
   torture->add_option("--fence", options->fence, "generation, or none to see the corruption")
       ->check(CLI::IsMember({"generation", "none"}))
       ->capture_default_str();
-  torture->add_option("--logs", options->log_folder, "Folder for what the workers print");
+  torture->add_option("--logs", options->log_folder, "Folder for the workers' logs");
+  torture
+      ->add_option("--program", options->program,
+                   "Run this build of fencing/example/service.cc instead of `fencepost worker`")
+      ->check(CLI::ExistingFile)
+      ->excludes("--fence", "--command-config");
+  options->simulated.add_to(*torture);
   torture->callback([options, &exit_code] { exit_code = run(*options); });
 }
 

@@ -8,8 +8,15 @@ test('fencing', executable('fencing_test', files(
   'recover_snapshots_test.cc',
   'snapshot_writer_test.cc',
   'worker_test.cc',
+  'braced_arguments_test.cc',
+  'processor_test.cc',
+  'simulation_test.cc',
 ), override_options: unoptimised, link_with: [test_main, client_world, owner_world],
-  dependencies: [fencing_example, simulated_cluster, catch2]))
+  dependencies: [fencing_example, simulated_cluster, catch2]),
+  args: exhaustive ? [] : ['~[simulation]'], timeout: 120)
+
+test('simulation', fencepost, timeout: 400, priority: 1,
+  args: ['torture', '--simulated', '--runs', exhaustive ? '1000' : '8'])
 
 # What the single writer claims: on minibrokers in virtual time, and, by the same bodies, on the
 # cluster that FENCEPOST_BOOTSTRAP names (tests/interop/single_writer).

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "client/cluster_client.h"
+#include "client/group/consumer_member.h"
 #include "client/group_member.h"
 #include "client/transactional_session.h"
 #include "tools/scenario/answer.h"
@@ -21,6 +22,8 @@
 #include "tools/scenario/world.h"
 
 namespace fencepost::scenario {
+
+struct ActorProcess;
 
 // Topics, groups and transactional ids as the cluster knows them: on a real one each run has names
 // of its own, so that it can be repeated.
@@ -36,15 +39,7 @@ class Naming {
   std::string prefix_;
 };
 
-// A member of the consumer group protocol (KIP-848), as its heartbeats leave it.
-struct ConsumerMember {
-  std::vector<std::string> topics;
-  Duration rebalance_timeout{};
-  std::string member_id;
-  std::optional<std::string> instance_id;
-  std::int32_t epoch = 0;
-  std::vector<TopicPartition> assignment;
-};
+using client::ConsumerMember;
 
 struct Actor {
   Actor(std::string actor_name, World& world, TopicNames& names);
@@ -59,6 +54,8 @@ struct Actor {
   std::vector<std::unique_ptr<client::TransactionalSession>> sessions;
   std::map<std::string, std::unique_ptr<client::GroupMember>> members;  // by group
   std::map<std::string, ConsumerMember> consumers;                      // likewise
+  // Its Processors; all but the last have ended.
+  std::vector<std::shared_ptr<ActorProcess>> processes;
   std::string group;  // the last one that it named
   // Of the open transaction.
   std::set<TopicPartition> added_partitions;
@@ -110,6 +107,8 @@ std::span<const VerbAction> producer_actions();
 std::span<const VerbAction> group_actions();
 std::span<const VerbAction> read_actions();
 std::span<const VerbAction> admin_actions();
+std::span<const VerbAction> processor_actions();
+void kill_processor(Actor& actor);
 // `join` with protocol consumer.
 asio::awaitable<void> join_consumer_group(StepRun& run);
 

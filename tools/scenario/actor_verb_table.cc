@@ -229,6 +229,30 @@ constexpr std::array watermarks_returns{
     ReturnSpec{"high_watermark", Shape::number, "of the partition"},
     ReturnSpec{"last_stable_offset", Shape::number, "of the partition"}};
 
+constexpr std::array start_arguments{
+    group,
+    ArgumentSpec{"input", text, "the input topic; its values are whole numbers", true},
+    ArgumentSpec{"snapshots", text, "the compacted topic for the sums", true},
+    ArgumentSpec{"protocol", choice, "default eager", false, "eager|cooperative|consumer"},
+    ArgumentSpec{"session_timeout", duration, "default 6s"},
+    ArgumentSpec{"fence", choice, "default generation", false, "generation|none"}};
+constexpr std::array pause_arguments{
+    ArgumentSpec{"before", choice, "pause just before the next request of this API; default: now",
+                 false, "InitProducerId|TxnOffsetCommit|Produce|EndTxn|Fetch"}};
+constexpr std::array state_arguments{
+    ArgumentSpec{"timeout", duration, "how long to wait; default 2m"}};
+constexpr ReturnSpec fenced{"fenced_commits", Shape::number, "how many of its commits were fenced"};
+constexpr std::array state_returns{
+    ReturnSpec{"state", Shape::map, "SUM@NEXT_OFFSET of each key, in its memory"},
+    ReturnSpec{"partitions", Shape::list, "the partitions that it believes it owns"}, fenced};
+constexpr std::array stop_returns{fenced};
+
+constexpr VerbSpec of_processor(std::string_view name, std::string_view meaning,
+                                std::span<const ArgumentSpec> arguments = {},
+                                std::span<const ReturnSpec> returns = {}) {
+  return {name, VerbKind::processor, {}, meaning, "", arguments, returns};
+}
+
 constexpr std::array all_verbs{
     VerbSpec{"init_producer_id", VerbKind::wire, ApiKey::init_producer_id,
              "gets a producer id and epoch; a transactional id fences its earlier owner",
@@ -375,6 +399,15 @@ constexpr std::array all_verbs{
              "",
              {},
              {}},
+
+    of_processor("start", "starts a real fencing::Processor that sums the input by key",
+                 start_arguments),
+    of_processor("pause", "freezes its Processor, as SIGSTOP does", pause_arguments),
+    of_processor("resume", "lets its paused Processor continue"),
+    of_processor("kill", "ends its Processor at once, as SIGKILL does"),
+    of_processor("stop", "shuts its Processor down and waits for the end", {}, stop_returns),
+    of_processor("state", "waits until its Processor has committed all input, or is paused",
+                 state_arguments, state_returns),
 };
 
 }  // namespace

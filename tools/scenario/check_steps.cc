@@ -72,6 +72,8 @@ class StepChecker {
         for (const std::string& topic : step.arguments.texts(name))
           check_topic(step.place, topic, 0);
     }
+    for (const char* name : {"input", "snapshots"})
+      if (const auto topic = step.arguments.text(name)) check_topic(step.place, *topic, 0);
     if (step.verb->name != "create_topics") return;
     // One that exists stays as it is, and below 0 the brokers decide.
     const int count = static_cast<int>(step.arguments.integer("partitions").value_or(1));

@@ -8,7 +8,6 @@ namespace fencepost::scenario {
 namespace {
 
 using client::CallOptions;
-using protocol::ConsumerGroupHeartbeatRequest;
 using protocol::ConsumerGroupHeartbeatResponse;
 
 constexpr Duration patience = std::chrono::minutes(2);
@@ -28,39 +27,16 @@ ConsumerMember& consumer_of(StepRun& run) {
   return member;
 }
 
-ConsumerGroupHeartbeatRequest heartbeat_of(const StepRun& run, const ConsumerMember& member) {
-  ConsumerGroupHeartbeatRequest request;
-  request.group_id = run.naming->real(run.actor->group);
-  request.member_id = member.member_id;
-  request.member_epoch = member.epoch;
-  request.instance_id = member.instance_id;
-  request.rebalance_timeout_ms =
-      static_cast<std::int32_t>(to_milliseconds(member.rebalance_timeout));
-  request.subscribed_topic_names = member.topics;
-  auto& topics = request.topic_partitions.emplace();
-  for (const TopicPartition& it : member.assignment) {
-    const Uuid id = run.actor->client.topic_id(it.topic);
-    if (topics.empty() || topics.back().topic_id != id) topics.emplace_back().topic_id = id;
-    topics.back().partitions.push_back(it.partition);
-  }
-  return request;
-}
-
 // One heartbeat; what it answers is in the member, and in the run's answer.
 asio::awaitable<void> beat(StepRun& run, ConsumerMember& member) {
   const Call<ConsumerGroupHeartbeatResponse> call = [&run, &member](CallOptions options) {
-    return run.actor->client.call_coordinator(client::CoordinatorType::group,
-                                              run.naming->real(run.actor->group),
-                                              heartbeat_of(run, member), options);
+    const std::string group = run.naming->real(run.actor->group);
+    return run.actor->client.call_coordinator(
+        client::CoordinatorType::group, group,
+        member.heartbeat(run.actor->client, group, member.assignment), options);
   };
   const auto response = co_await attempt<ConsumerGroupHeartbeatResponse>(run, call);
-  if (run.answer.outcome != "NONE") co_return;
-  member.epoch = response->member_epoch;
-  if (!response->assignment) co_return;
-  member.assignment.clear();
-  for (const auto& topic : response->assignment->topic_partitions)
-    for (const std::int32_t partition : topic.partitions)
-      member.assignment.push_back({run.actor->client.topic_name(topic.topic_id), partition});
+  if (run.answer.outcome == "NONE") member.apply(run.actor->client, *response);
 }
 
 }  // namespace
@@ -78,8 +54,7 @@ asio::awaitable<void> join_consumer_group(StepRun& run) {
     co_await beat(run, member);
     const std::string outcome = run.answer.outcome;
     if (outcome == "UNKNOWN_MEMBER_ID" || outcome == "FENCED_MEMBER_EPOCH") {
-      member.epoch = 0;  // thrown out: from the beginning
-      member.assignment.clear();
+      member.reset();
       continue;
     }
     if (outcome != "NONE" || !member.assignment.empty()) break;

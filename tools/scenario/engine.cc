@@ -317,11 +317,12 @@ class VariantRun {
 
   void check_properties() {
     std::set<std::string> seen;
+    const bool is_checked = world().cluster() != nullptr;
     for (const auto* list : {&scenario_.always, &scenario_.finally}) {
       for (const NamedProperty& it : *list) {
         if (!seen.insert(it.name).second) continue;
         PropertyReport property{it.name, properties_.at(it.name)->broken(),
-                                is_expected_broken(it.name), world().cluster() != nullptr};
+                                is_checked && is_expected_broken(it.name), is_checked};
         const auto before = ever_broken_.find(it.name);
         if (!property.broken && before != ever_broken_.end()) property.broken = before->second;
         report_.property(property);
@@ -368,10 +369,6 @@ std::vector<Mistake> refusals(const Scenario& scenario) {
                                        std::pair("settings", !scenario.settings.empty())})
     if (is_given)
       mistakes.push_back({{1, 1}, "'" + std::string(name) + "' needs the simulated cluster"});
-  if (!scenario.broken.empty())
-    mistakes.push_back({{1, 1},
-                        "'expect: {broken: ...}' needs the simulated cluster: properties "
-                        "look inside it"});
   return mistakes;
 }
 

@@ -76,7 +76,7 @@ std::string to_string(const std::string& file, const Mistake& mistake) {
 
 std::vector<std::string> local_outcome_names() {
   return {"NONE",    "UNKNOWN_OUTCOME", "REFUSED_LOCALLY", "REFUSED",
-          "STALLED", "CANNOT_CONNECT",  "FALLEN_OVER"};
+          "STALLED", "CANNOT_CONNECT",  "FALLEN_OVER",     "TRUNCATED"};
 }
 
 const Outcome* Expectation::in(const std::string& variant) const {

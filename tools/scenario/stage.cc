@@ -68,6 +68,7 @@ bool Stage::is_idle() const {
 }
 
 Stage::~Stage() {
+  for (const auto& [name, it] : actors_) kill_processor(*it);
   close_clients();
   const bool is_over = world_->run_until([this] {
     return std::all_of(runs_.begin(), runs_.end(), [](const auto& run) { return run->is_done; });
@@ -127,6 +128,7 @@ Actor* Stage::retire(const std::string& name) {
   const auto at = actors_.find(name);
   if (at == actors_.end()) return nullptr;
   at->second->client.close();
+  kill_processor(*at->second);
   retired_.push_back(std::move(at->second));
   actors_.erase(at);
   return retired_.back().get();

@@ -50,6 +50,7 @@ enum class VerbKind {
   composite,  // several requests, as a client would send them
   actor,      // something that happens to the actor itself
   world,      // no actor: the clock, the network, the scenario
+  processor,  // of an actor that runs a real fencing::Processor
 };
 
 // What the actor has to have by an earlier step, unless arguments give it.

@@ -2,6 +2,8 @@
 
 #include <map>
 
+#include "protocol/base/text.h"
+
 namespace fencepost::tools {
 
 namespace {
@@ -29,13 +31,26 @@ std::string place(const SeenPartition& partition, const SeenSnapshot& snapshot) 
          std::to_string(snapshot.offset) + ": key " + snapshot.key;
 }
 
+// A bare sum claims nothing about the tally's other fields.
+std::optional<Tally> tally_of(const SeenSnapshot& snapshot,
+                              const std::map<std::string, History>& histories) {
+  const std::optional<std::int64_t> sum = parse_number<std::int64_t>(snapshot.value);
+  if (!sum) return fencing::example::parse_tally(snapshot.value);
+  const auto history = histories.find(snapshot.key);
+  if (history == histories.end() || !history->second.contains(snapshot.input_offset))
+    return std::nullopt;
+  Tally tally = history->second.at(snapshot.input_offset);
+  tally.sum = *sum;
+  return tally;
+}
+
 void check_snapshots(const SeenPartition& partition,
                      const std::map<std::string, History>& histories,
                      std::map<std::string, Tally>* newest, std::vector<std::string>* broken) {
   int wrong = 0;
   int older = 0;
   for (const SeenSnapshot& snapshot : partition.snapshots) {
-    const auto tally = fencing::example::parse_tally(snapshot.value);
+    const auto tally = tally_of(snapshot, histories);
     const auto history = histories.find(snapshot.key);
     const bool is_known = tally.has_value() && history != histories.end() &&
                           history->second.contains(tally->last_offset);

@@ -20,7 +20,8 @@ struct SeenEvent {
 struct SeenSnapshot {
   std::int64_t offset = 0;  // where it is in the snapshot topic
   std::string key;
-  std::string value;
+  std::string value;               // a tally, or only its sum
+  std::int64_t input_offset = -1;  // from its header
 };
 
 // One partition, read to its end under read_committed; both in the order of their logs.

@@ -65,7 +65,7 @@ Task<std::int64_t> produce_events(client::ClusterClient& cluster, asio::any_io_e
     for (int i = 0; i < count; ++i) {
       const auto partition = random.below(static_cast<std::uint64_t>(topics.partitions));
       const std::string key = "k" + std::to_string(random.below(static_cast<std::uint64_t>(keys)));
-      const std::string value = std::to_string(random.below(10));
+      const std::string value = std::to_string(1 + random.below(9));
       protocol::NewRecord record;
       record.timestamp = protocol::no_timestamp;
       record.key = SharedBytes::copy_of(std::string_view(key));
@@ -116,8 +116,11 @@ Task<SeenPartition> read_partition(client::ClusterClient& cluster, TortureTopics
   const TopicPartition state{topics.snapshots, partition};
   Result<std::vector<protocol::Record>> snapshots = co_await read_all(cluster, state);
   if (!snapshots) co_return snapshots.error();
-  for (const protocol::Record& it : *snapshots)
-    seen.snapshots.push_back({it.offset, text_of(it.key), text_of(it.value)});
+  for (const protocol::Record& it : *snapshots) {
+    const Result<fencing::SnapshotSource> source = fencing::source_of(it);
+    seen.snapshots.push_back(
+        {it.offset, text_of(it.key), text_of(it.value), source ? source->offset : -1});
+  }
   co_return seen;
 }
 

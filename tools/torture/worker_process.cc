@@ -29,8 +29,11 @@ std::optional<std::string> reason_in(const std::string& log_file) {
 
 }  // namespace
 
-WorkerProcess::WorkerProcess(std::vector<std::string> arguments, std::string log_file)
-    : arguments_(std::move(arguments)), log_file_(std::move(log_file)) {}
+WorkerProcess::WorkerProcess(std::vector<std::string> arguments, std::string log_file,
+                             std::string program)
+    : arguments_(std::move(arguments)),
+      log_file_(std::move(log_file)),
+      program_(program.empty() ? "/proc/self/exe" : std::move(program)) {}
 
 WorkerProcess::~WorkerProcess() {
   kill_and_wait();
@@ -53,7 +56,7 @@ Result<void> WorkerProcess::start() {
   posix_spawnattr_init(&attributes);
   posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP);
   const int failure =
-      posix_spawn(&process_, "/proc/self/exe", &files, &attributes, arguments.data(), environ);
+      posix_spawn(&process_, program_.c_str(), &files, &attributes, arguments.data(), environ);
   posix_spawnattr_destroy(&attributes);
   posix_spawn_file_actions_destroy(&files);
   if (failure != 0) {

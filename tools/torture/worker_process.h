@@ -11,8 +11,8 @@ namespace fencepost::tools {
 
 class WorkerProcess {
  public:
-  // What it prints is appended to `log_file`. Nothing runs yet.
-  WorkerProcess(std::vector<std::string> arguments, std::string log_file);
+  // What it prints is appended to `log_file`. Nothing runs yet. No `program`: this one.
+  WorkerProcess(std::vector<std::string> arguments, std::string log_file, std::string program = {});
   // Kills what still runs.
   ~WorkerProcess();
   WorkerProcess(const WorkerProcess&) = delete;
@@ -36,6 +36,7 @@ class WorkerProcess {
 
   std::vector<std::string> arguments_;
   std::string log_file_;
+  std::string program_;
   int process_ = -1;
   bool is_asked_to_end_ = false;
   std::optional<std::string> bad_end_;

@@ -105,7 +105,7 @@ TEST_CASE("A case of the catalogue is red when its worlds are confused", "[tools
 }
 
 TEST_CASE("The index names every case of the catalogue", "[tools][scenario]") {
-  std::ifstream file(std::string(FENCEPOST_SOURCE_ROOT) + "/scenarios/README.md");
+  std::ifstream file(std::string(FENCEPOST_SOURCE_ROOT) + "/scenarios/CATALOGUE.md");
   std::stringstream text;
   text << file.rdbuf();
   for (const std::filesystem::path& path : catalogue()) {
@@ -579,4 +579,37 @@ TEST_CASE("A file that says how its brokers are set is refused for a real cluste
   REQUIRE(mistakes.size() == 2);
   CHECK(mistakes[0].text == "'brokers' needs the simulated cluster");
   CHECK(mistakes[1].text == "'settings' needs the simulated cluster");
+}
+
+TEST_CASE("A truncation during recovery has the outcome TRUNCATED", "[tools][scenario]") {
+  CHECK(run(with_steps("  - N.produce: {to: state-0, key: k, value: v}\n"
+                       "  - hold: {api: Fetch, actor: R, as: f}\n  - {R.recover: state-0, as: r}\n "
+                       " - crash: 1\n"
+                       "  - truncate: {partition: state-0, broker: 1, to: 0}\n  - restart: 1\n  - "
+                       "release: f\n"
+                       "  - {await: r, expect: TRUNCATED}\n"))
+            .ok);
+}
+
+TEST_CASE("A Processor actor is killed, restarted, and reports its failure", "[tools][scenario]") {
+  const Scenario scenario = parsed(R"(
+title: t
+topics: {in: {}, state: {cleanup.policy: compact}}
+steps:
+  - {W.resume: , expect: REFUSED_LOCALLY}
+  - W.start: {group: g, input: in, snapshots: state, protocol: cooperative}
+  - {W.start: {input: in, snapshots: state}, expect: REFUSED_LOCALLY}
+  - W.pause: {before: EndTxn}
+  - P.produce: {to: in-0, records: [a=1, b=2, a=3, b]}
+  - {W.state: , expect: {state: {a: 4@3}}}
+  - W.kill:
+  - W.start: {input: in, snapshots: state, protocol: cooperative}
+  - {W.state: {timeout: 1s}, expect: STALLED}
+  - {W.state: , expect: {state: {a: 4@3}, partitions: [in-0], fenced_commits: 0}}
+  - P.produce: {to: in-0, key: a, value: text}
+  - {W.state: , expect: REFUSED}
+  - {R.recover: state-0, expect: {state: {a: 4@3}}}
+)");
+  CHECK(refusals(scenario).empty());
+  CHECK(run(scenario).ok);
 }

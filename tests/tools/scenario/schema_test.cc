@@ -28,7 +28,7 @@ TEST_CASE("scenarios/scenario.schema.json is what the verb table says", "[tools]
   CHECK(text_of_course("scenario.schema.json") == scenario_schema());
 }
 
-TEST_CASE("The README of the course has the verb table, and a row for each property",
+TEST_CASE("The scenario reference has the verb table, and a row for each property",
           "[tools][scenario]") {
   std::string table = "| verb | what it does | what `expect` can name |\n|---|---|---|\n";
   for (const VerbSpec& verb : actor_verbs()) {
@@ -38,7 +38,7 @@ TEST_CASE("The README of the course has the verb table, and a row for each prope
     table +=
         "| " + std::string(verb.name) + " | " + std::string(verb.meaning) + " | " + values + " |\n";
   }
-  const std::string readme = text_of_course("README.md");
+  const std::string readme = text_of_course("REFERENCE.md");
   INFO(table);
   CHECK(readme.find(table + "\n") != std::string::npos);
   for (const std::string& name : property_names()) {

@@ -93,8 +93,18 @@ std::vector<Mistake> explore_refusals(const Scenario& scenario) {
   return mistakes;
 }
 
+bool runs_processor(const Scenario& scenario, const Variant& variant) {
+  return std::ranges::any_of(scenario.steps, [&variant](const Step& step) {
+    return step.verb->kind == VerbKind::processor && step.runs_in(variant.name);
+  });
+}
+
 std::vector<Mistake> step_refusals(const Scenario& scenario) {
   std::vector<Mistake> mistakes;
+  if (std::ranges::all_of(scenario.variants,
+                          [&](const Variant& it) { return runs_processor(scenario, it); }))
+    mistakes.push_back(
+        {{1, 1}, "explore cannot schedule a real Processor; use run, or torture --simulated"});
   for (const Step& step : scenario.steps) {
     const std::string_view verb = step.verb->name;
     if (step.hold || verb == "release")

@@ -74,5 +74,8 @@ class Program {
 std::vector<Mistake> explore_refusals(const Scenario& scenario);
 // Likewise, of its steps alone: who only wants to see what happens needs no property.
 std::vector<Mistake> step_refusals(const Scenario& scenario);
+// Such a variant cannot be explored: a running Processor cannot be copied or scheduled step by
+// step.
+bool runs_processor(const Scenario& scenario, const Variant& variant);
 
 }  // namespace fencepost::scenario

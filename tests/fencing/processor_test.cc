@@ -1,0 +1,306 @@
+// The Processor's flushes, stored formats and safety policies, in virtual time.
+#include "fencing/processor.h"
+
+#include "fencing/example/tally.h"
+#include "protocol/messages/create_topics.h"
+#include "protocol/messages/delete_groups.h"
+#include "protocol/messages/delete_records.h"
+#include "protocol/messages/delete_topics.h"
+#include "tests/simulated_cluster.h"
+#include "tools/simulation/hosted_processor.h"
+
+#include "tests/catch.h"
+
+namespace fencepost::fencing {
+
+namespace {
+
+using Texts = std::vector<std::string>;
+
+// Appends each value to its key's state. "-" removes the key, and "!" throws.
+NewState concatenate(KeyState state, const InputRecord& record) {
+  if (record.value == "!") throw std::runtime_error("bad record");
+  if (record.value == "-") return std::nullopt;
+  return std::string(state.value_or("")).append(record.value.value());
+}
+
+struct ProcessorWorld : tests::SimulatedCluster {
+  explicit ProcessorWorld(const std::string& cleanup_policy = "compact")
+      : SimulatedCluster(settings(cleanup_policy)) {
+    options.log = [this](LogLevel level, const std::string& line) {
+      if (level == LogLevel::warning) warnings += line;
+    };
+  }
+  static minibroker::ClusterSettings settings(const std::string& cleanup_policy) {
+    minibroker::ClusterSettings settings = tests::settings_of("4.4", 1, milliseconds(1));
+    settings.topics = {{"in"}, {"state", 1, 1, {{"cleanup.policy", cleanup_policy}}}};
+    settings.offsets_topic_num_partitions = settings.transaction_state_log_num_partitions = 1;
+    settings.group_initial_rebalance_delay = Duration();
+    return settings;
+  }
+
+  void wait(int seconds = 2) { world->advance(std::chrono::seconds(seconds)); }
+  void start() {
+    host.emplace(*world, resolve_settings(options, fold).value());
+    wait();
+  }
+  // The text of its error; empty after a clean end.
+  std::string stop() {
+    host->stop();
+    wait();
+    const Result<void>& result = host->result().value();
+    return result ? "" : result.error().text;
+  }
+  std::string process() {
+    start();
+    return stop();
+  }
+  // Each record is "key=value", in a batch of its own.
+  void produce(const Texts& records, const std::string& topic = "in") {
+    client::ClusterClient fresh(world->network(), world->clock(), world->bootstrap());
+    client::TransactionalProducer producer(world->io().get_executor(), fresh, {});
+    for (const std::string& it : records) {
+      producer.append({topic, 0},
+                      tests::record(it.substr(0, it.find('=')), it.substr(it.find('=') + 1)));
+      REQUIRE(run(producer.flush()).ok());
+    }
+  }
+  void produce_and_process(const Texts& records) {
+    produce(records);
+    REQUIRE(process().empty());
+  }
+  void recreate(const std::string& topic) {
+    REQUIRE(run(client.call_any(protocol::DeleteTopicsRequest{.topics = {{.name = topic}}})).ok());
+    protocol::CreateTopicsRequest request{.topics = {{topic, 1, 1}}};
+    request.topics[0].configs.push_back({"cleanup.policy", "compact"});
+    REQUIRE(run(client.call_any(request)).ok());
+  }
+  void set_offset(std::int64_t offset) {
+    client::GroupMember tool(client, {"g"});
+    REQUIRE(run(tool.offset_commit({{{"in", 0}, offset}})).ok());
+  }
+  Texts written() { return committed("state", 0); }
+  std::int64_t offset() { return committed_offset("g", "in", 0); }
+
+  ProcessorOptions options{"in", "state", {"bootstrap.servers=b:1", "group.id=g"}};
+  Fold fold = concatenate;
+  std::string warnings;
+  std::optional<simulation::HostedProcessor> host;
+};
+
+bool mentions(const std::string& text, const std::string& part) {
+  UNSCOPED_INFO(text);
+  return text.find(part) != std::string::npos;
+}
+
+}  // namespace
+
+TEST_CASE("Snapshots hold the fold's bytes, with their source in a header", "[processor]") {
+  ProcessorWorld world;
+  world.produce_and_process({"a=1", "b=2", "a=3", "b=-", "c=-"});
+  CHECK(world.written() == Texts{"a=13", "b=null"});
+  CHECK(world.offset() == 5);
+  CHECK(world.warnings.empty());
+  CHECK(world.host->counters().records == 5);
+  CHECK(world.host->counters().snapshots == 2);
+  REQUIRE(world.run(world.client.find_leader({"in", 0})).ok());
+  const auto log = world.run(
+      client::fetch(world.client, {"state", 0}, 0, {client::IsolationLevel::read_uncommitted}));
+  CHECK(log->records.at(0).key->text() == "__fencepost_takeover");
+  const protocol::RecordHeader& header = log->records.at(1).headers.at(0);
+  CHECK(header.key == "fencepost.input");
+  CHECK(header.value->text() == "2:0:" + to_string(world.client.topic_id("in")));
+}
+
+TEST_CASE("Changes wait for the flush interval, a size limit, or the shutdown", "[processor]") {
+  ProcessorWorld world;
+  world.options.flush = {.interval = std::chrono::seconds(10), .keys_max = 3, .bytes_max = 10};
+  world.produce({"a=1", "b=1", "c=1", "d=123456789", "e=1"});
+  world.start();
+  CHECK(world.host->counters().flushes == 2);
+  world.wait(7);
+  CHECK(world.offset() == 4);
+  world.wait(2);
+  CHECK(world.offset() == 5);
+  world.produce({"e=2"});
+  world.wait();
+  CHECK(world.stop().empty());
+  CHECK(world.written().back() == "e=12");
+}
+
+TEST_CASE("Snapshots without a committed offset need a policy", "[processor]") {
+  ProcessorWorld world;
+  world.produce_and_process({"a=1", "b=2", "b=-"});
+  REQUIRE(world.run(world.client.call_any(protocol::DeleteGroupsRequest{{"g"}})).ok());
+  world.produce({"a=4"});
+  CHECK(mentions(world.process(), "has no committed offset"));
+  CHECK(world.offset() == -1);
+  const bool skips = GENERATE(false, true);
+  world.options.safety.on_missing_offset = skips ? OffsetReset::latest : OffsetReset::earliest;
+  CHECK(world.process().empty());
+  CHECK(mentions(world.warnings, skips ? "resumes at offset 4" : "resumes at offset 3"));
+  CHECK(world.written() == (skips ? Texts{"a=1", "b=null"} : Texts{"a=1", "b=null", "a=14"}));
+  CHECK(world.offset() == 4);
+}
+
+TEST_CASE("A rewound group offset folds nothing twice", "[processor]") {
+  ProcessorWorld world;
+  world.produce_and_process({"a=1", "b=2", "b=-"});
+  world.set_offset(0);
+  world.produce_and_process({"b=3"});
+  CHECK(world.written() == Texts{"a=1", "b=null", "b=3"});
+}
+
+TEST_CASE("An offset out of range needs a policy", "[processor]") {
+  ProcessorWorld world;
+  world.produce_and_process({"a=1"});
+  world.produce({"a=2", "a=3"});
+  const bool is_deleted = GENERATE(true, false);
+  if (is_deleted)
+    REQUIRE(
+        world.run(world.client.call_any(protocol::DeleteRecordsRequest{{{"in", {{0, 2}}}}})).ok());
+  else
+    world.set_offset(777);
+  CHECK(mentions(world.process(), "out of range"));
+  world.options.safety.on_data_loss = OffsetReset::earliest;
+  CHECK(world.process().empty());
+  CHECK(world.written().back() == (is_deleted ? "a=13" : "a=123"));
+  CHECK(world.offset() == 3);
+}
+
+TEST_CASE("A recreated input topic is refused, or folded from its first record", "[processor]") {
+  ProcessorWorld world;
+  world.produce_and_process({"a=1", "a=2"});
+  const bool is_running = GENERATE(false, true);
+  if (is_running) world.start();
+  world.recreate("in");
+  world.produce({"a=3"});
+  world.wait();
+  CHECK(mentions(is_running ? world.stop() : world.process(), "topic in was recreated"));
+  world.options.safety.on_data_loss = OffsetReset::earliest;
+  CHECK(world.process().empty());
+  world.options.safety = {};
+  world.produce_and_process({"a=4"});
+  CHECK(world.written() == Texts{"a=12", "a=123", "a=1234"});
+}
+
+TEST_CASE("A recreated snapshot topic is refused, or rebuilt from the input", "[processor]") {
+  ProcessorWorld world;
+  world.produce_and_process({"a=1", "a=2"});
+  world.recreate("state");
+  CHECK(mentions(world.process(), "recreated or replaced"));
+  world.options.safety.on_data_loss = OffsetReset::earliest;
+  CHECK(world.process().empty());
+  CHECK(world.written() == Texts{"a=12"});
+}
+
+TEST_CASE("An input recreated while it was empty was folded twice", "[processor]") {
+  ProcessorWorld world;
+  world.options.safety = warn_only;
+  world.start();
+  world.recreate("in");
+  world.produce({"a=1"});
+  world.wait();
+  CHECK(world.stop().empty());
+  world.produce_and_process({"a=2"});
+  CHECK(world.written() == Texts{"a=1", "a=12"});
+}
+
+TEST_CASE("An idle Processor notices a recreated snapshot topic", "[processor]") {
+  ProcessorWorld world;
+  world.produce({"a=1"});
+  world.start();
+  world.recreate("state");
+  world.wait(31);
+  CHECK(mentions(world.stop(), "recreated or replaced"));
+}
+
+TEST_CASE("A truncation that a policy has accepted is not refused again", "[processor]") {
+  ProcessorWorld world;
+  world.produce_and_process({"a=1", "a=2", "a=3"});
+  const bool lacks_epoch = GENERATE(false, true);
+  if (lacks_epoch) world.set_offset(3);
+  world.brokers().crash(1, minibroker::sim::Unsynced::kept, world.now());
+  world.brokers().truncate(1, "in", 0, 1);
+  world.brokers().restart(1, world.now());
+  world.wait(15);
+  CHECK(mentions(world.process(), lacks_epoch ? "out of range" : "was truncated"));
+  world.options.safety.on_data_loss = GENERATE(OffsetReset::earliest, OffsetReset::latest);
+  CHECK(world.process().empty());
+  world.options.safety = {};
+  world.produce_and_process({"a=4"});
+  CHECK(world.written().back() == "a=1234");
+}
+
+TEST_CASE("Snapshots of format 1 swallowed the records of a recreated input", "[processor]") {
+  ProcessorWorld world;
+  world.fold = example::fold_tally;
+  world.options.source_in_value = example::source_in_tally;
+  world.options.safety = warn_only;
+  world.produce({"a=1", "a=2"});
+  world.produce({"a=count=2 sum=3 last_offset=1 leader_epoch=0"}, "state");
+  world.set_offset(2);
+  world.start();
+  world.recreate("in");
+  world.produce({"a=10"});
+  world.wait();
+  CHECK(world.written().back() == "a=count=3 sum=13 last_offset=0 leader_epoch=0");
+}
+
+TEST_CASE("A snapshot topic with retention is refused, or used with a warning", "[processor]") {
+  const std::string policy = GENERATE("delete", "compact,delete");
+  ProcessorWorld world(policy);
+  CHECK(mentions(world.process(), "has cleanup.policy=" + policy));
+  world.options.safety.requires_compaction = false;
+  world.produce_and_process({"a=1"});
+  CHECK(mentions(world.warnings, "set cleanup.policy=compact"));
+}
+
+TEST_CASE("Snapshots of format 1 are folded onward, also when ahead of the offset", "[processor]") {
+  ProcessorWorld world;
+  world.fold = example::fold_tally;
+  world.produce({"b=5", "a=1", "a=2", "a=10"});
+  world.produce({"a=count=2 sum=3 last_offset=2 leader_epoch=0"}, "state");
+  world.set_offset(0);
+  CHECK(mentions(world.process(), "set source_in_value"));
+  world.options.source_in_value = example::source_in_tally;
+  CHECK(world.process().empty());
+  CHECK(world.written().at(1) == "b=count=1 sum=5 last_offset=0 leader_epoch=0");
+  CHECK(world.written().at(2) == "a=count=3 sum=13 last_offset=3 leader_epoch=0");
+}
+
+TEST_CASE("An exception from the fold names the record and does not skip it", "[processor]") {
+  ProcessorWorld world;
+  world.produce_and_process({"a=1"});
+  world.produce({"a=!", "a=2"});
+  CHECK(world.process() == "in-0: the fold failed at offset 1: bad record");
+  CHECK(world.offset() == 1);
+  CHECK(world.brokers().groups().at(0).members.empty());
+}
+
+TEST_CASE("Client settings reach the producer and the first start", "[processor]") {
+  ProcessorWorld world;
+  world.options.settings.insert(
+      world.options.settings.end(),
+      {"transaction.timeout.ms=7000", "transactional.id.prefix=x", " auto.offset.reset = latest"});
+  world.produce({"a=1"});
+  world.start();
+  CHECK(world.offset() == 1);  // at once, or a crash would skip more
+  CHECK(world.stop().empty());
+  world.produce_and_process({"a=2"});
+  CHECK(world.written() == Texts{"a=2"});
+  CHECK(world.brokers().transactions().at(0).transactional_id == "x-state-0");
+  CHECK(world.brokers().transactions().at(0).timeout == std::chrono::seconds(7));
+}
+
+TEST_CASE("A wrong setting ends run() with its name", "[processor]") {
+  const std::string setting = GENERATE("group.id=", "session.timeout.ms=soon", "group.protocol=x",
+                                       "partition.assignment.strategy=roundrobin", "no.such.key=1");
+  Processor processor({"in", "state", {"bootstrap.servers=127.0.0.1:1", "group.id=g", setting}},
+                      concatenate);
+  const Error error = processor.run().error();
+  CHECK(error.kind == ErrorKind::invalid_argument);
+  CHECK(mentions(error.text, setting.substr(0, setting.find('='))));
+}
+
+}  // namespace fencepost::fencing

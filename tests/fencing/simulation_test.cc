@@ -1,0 +1,50 @@
+// The simulation as a library. The campaign of 1,000 seeds is a test of its own in meson.build.
+#include "tools/simulation/simulation.h"
+
+#include "tests/catch.h"
+
+namespace fencepost::simulation {
+
+TEST_CASE("A user's fold is simulated, with the same report for any number of jobs",
+          "[simulation]") {
+  SimulationOptions options{.runs = 3};
+  options.workload.fold = [](fencing::KeyState state, const fencing::InputRecord& record) {
+    return std::string(state.value_or("")).append(record.value.value());
+  };
+  options.workload.generate = [](Random& random) {
+    return GeneratedRecord{"key", std::to_string(random.below(10))};
+  };
+  const SimulationReport report = simulate(options);
+  INFO(to_string(report));
+  CHECK(report.ok());
+  options.jobs = 2;
+  CHECK(to_string(simulate(options)) == to_string(report));
+}
+
+TEST_CASE("A fold with hidden state fails, and needs no fault for it", "[simulation]") {
+  SimulationOptions options;
+  int calls = 0;
+  options.workload.fold = [&calls](fencing::KeyState, const fencing::InputRecord&) {
+    return std::to_string(++calls);
+  };
+  const Failure failure = simulate(options).failure.value();
+  CHECK(failure.seed == 1);
+  CHECK(failure.faults.empty());
+}
+
+TEST_CASE("Without the fence the state goes back, and the shrunk faults replay it",
+          "[simulation]") {
+  SimulationOptions options{.runs = 200, .fence = fencing::Fence::none};
+  const Failure failure = simulate(options).failure.value();
+  CHECK(failure.violation.find("the state goes back") != std::string::npos);
+  options.runs = 1;
+  options.seed = failure.seed;
+  options.faults.emplace();
+  CHECK(simulate(options).ok());
+  for (const auto& [number, text] : failure.faults) options.faults->push_back(number);
+  CHECK(simulate(options).failure.value().violation == failure.violation);
+  options.fence = fencing::Fence::generation;
+  CHECK(simulate(options).ok());
+}
+
+}  // namespace fencepost::simulation

@@ -1,0 +1,200 @@
+#include "tools/simulation/fault_injector.h"
+
+#include <algorithm>
+
+namespace fencepost::simulation {
+
+namespace {
+
+using minibroker::sim::FaultAction;
+using minibroker::sim::Party;
+using minibroker::sim::Unsynced;
+
+constexpr const char* cut_point_path = "fault: broker crashed at a cut point";
+
+std::string path_of(FaultKind kind) {
+  return "fault: " + std::string(to_string(kind));
+}
+
+// An error that a broker can return for this API without having done anything.
+protocol::ErrorCode error_for(const Fault& fault) {
+  using protocol::ApiKey;
+  const ApiKey key = fault.trigger.value();
+  const bool is_in_transaction =
+      key == ApiKey::produce || key == ApiKey::txn_offset_commit || key == ApiKey::end_txn;
+  if (is_in_transaction && fault.number % 3 != 0) return protocol::ErrorCode::unknown_server_error;
+  const bool is_for_leader =
+      key == ApiKey::produce || key == ApiKey::fetch || key == ApiKey::list_offsets;
+  return is_for_leader ? protocol::ErrorCode::not_leader_or_follower
+                       : protocol::ErrorCode::not_coordinator;
+}
+
+// The coordinator resends a marker after its timeout. If the first copy arrives during the next
+// transaction, a broker without KIP-1228 ends that one on some partitions.
+void note_late_marker(Context& context, const Fault& fault) {
+  if (fault.kind != FaultKind::hold_markers || fault.duration < broker_request_timeout ||
+      context.plan.era.demands_newer_marker_epoch)
+    return;
+  for (const minibroker::TransactionState& it : context.cluster.transactions())
+    if (it.state == "Ongoing" || it.state.starts_with("Prepare"))
+      context.findings.broker_defect =
+          "a duplicate marker ends the next transaction (before KIP-1228)";
+}
+
+}  // namespace
+
+FaultInjector::FaultInjector(Context& context, Fleet& fleet, Producers& producers,
+                             std::vector<StateChecker>& checkers)
+    : context_(context), fleet_(fleet), producers_(producers), checkers_(checkers) {
+  for (int kind = 0; kind < fault_kind_count; ++kind)
+    context.findings.reach(path_of(static_cast<FaultKind>(kind)), false);
+  context.findings.reach(cut_point_path, false);
+  for (const Fault& fault : context.plan.faults)
+    schedule(fault.start, [this, &fault] {
+      if (fault.trigger)
+        armed_.push_back(&fault);
+      else
+        fire(fault);
+    });
+}
+
+void FaultInjector::schedule(Duration delay, const std::function<void()>& action) {
+  ++pending_;
+  context_.after(delay, [this, action] {
+    --pending_;
+    action();
+  });
+}
+
+void FaultInjector::on_request(int worker, protocol::ApiKey key) {
+  const auto found = std::ranges::find_if(
+      armed_, [&](const Fault* it) { return it->worker == worker && it->trigger == key; });
+  if (found == armed_.end()) return;
+  const Fault& fault = **found;
+  armed_.erase(found);
+  fire(fault);
+}
+
+void FaultInjector::fire(const Fault& fault) {
+  if (context_.options.trace)
+    context_.trace(fmt::format("fault {}: {}", fault.number, to_string(fault)));
+  const Undo undo = inject(fault);
+  if (!undo) return;
+  if (fault.cut_point.empty()) context_.findings.reach(path_of(fault.kind));
+  schedule(fault.duration, undo);
+}
+
+// Returns nothing when the fault has no target at this moment.
+FaultInjector::Undo FaultInjector::inject(const Fault& fault) {
+  minibroker::Cluster& cluster = context_.cluster;
+  HostedProcessor* process = fleet_.process(fault.worker);
+  if (fault.kind <= FaultKind::cut_off_worker && process == nullptr) return {};
+  switch (fault.kind) {
+    case FaultKind::pause_worker:
+      process->pause();
+      return [process] { process->resume(); };
+    case FaultKind::kill_worker:
+      fleet_.kill(fault.worker, fault.duration);
+      break;
+    case FaultKind::restart_worker:
+      fleet_.stop(fault.worker, fault.duration);
+      break;
+    case FaultKind::cut_off_worker:
+      return cut_links(Party::client(worker_name(fault.worker)));
+    case FaultKind::hold_request:
+    case FaultKind::hold_markers:
+      return add_rule(fault, FaultAction::hold);
+    case FaultKind::hold_response:
+      return add_rule(fault, FaultAction::hold_reply);
+    case FaultKind::lose_request:
+      return add_rule(fault, FaultAction::drop);
+    case FaultKind::lose_response:
+      return add_rule(fault, FaultAction::lose_reply);
+    case FaultKind::duplicate_request:
+      return add_rule(fault, FaultAction::duplicate);
+    case FaultKind::error_response:
+      return add_rule(fault, FaultAction::error);
+    case FaultKind::crash_broker:
+      return crash(fault);
+    case FaultKind::pause_broker:
+      if (!cluster.pause(fault.broker, context_.now())) return {};
+      return [this, &fault] { context_.cluster.resume(fault.broker, context_.now()); };
+    case FaultKind::isolate_broker:
+      return cut_links(Party::broker(fault.broker));
+    case FaultKind::elect:
+      if (cluster.elect(fault.partition.topic, fault.partition.partition,
+                        minibroker::Election::clean, fault.broker,
+                        context_.now()) != protocol::ErrorCode::none)
+        return {};
+      break;
+    case FaultKind::foreign_transaction:
+      producers_.hold_transaction(fault);
+      break;
+    case FaultKind::lose_input_tail:
+    case FaultKind::lose_snapshot_tail:
+      return lose_tail(fault);
+    case FaultKind::outage:
+      for (int worker = 0; worker < context_.plan.workers; ++worker)
+        fleet_.kill(worker, fault.duration);
+      break;
+  }
+  return [] {};
+}
+
+FaultInjector::Undo FaultInjector::add_rule(const Fault& fault, FaultAction action) {
+  minibroker::sim::FaultRule rule{.action = action,
+                                  .name = "fault " + std::to_string(fault.number)};
+  rule.api_key = fault.trigger.value_or(protocol::ApiKey::write_txn_markers);
+  if (fault.trigger)
+    rule.client_id = worker_name(fault.worker);
+  else
+    rule.to_broker = fault.broker;
+  if (action == FaultAction::error) rule.error = error_for(fault);
+  context_.cluster.faults().add(rule);
+  return [this, &fault, name = rule.name] {
+    if (context_.cluster.held_count(name) > 0)
+      context_.after(milliseconds(1), [this, &fault] { note_late_marker(context_, fault); });
+    context_.cluster.faults().remove(name);
+    context_.cluster.release(name, context_.now());
+  };
+}
+
+FaultInjector::Undo FaultInjector::cut_links(const Party& party) {
+  std::vector<Party> others{Party::controller()};
+  for (int id = 1; id <= broker_count; ++id)
+    if (Party::broker(id) != party) others.push_back(Party::broker(id));
+  for (const Party& other : others) context_.cluster.cut(party, other, context_.now());
+  return [this, party, others] {
+    for (const Party& other : others) context_.cluster.heal(party, other, context_.now());
+  };
+}
+
+FaultInjector::Undo FaultInjector::crash(const Fault& fault) {
+  std::optional<std::uint64_t> cut;
+  if (!fault.cut_point.empty())
+    cut = context_.cluster.crash_at(
+        {.point = std::string(fault.cut_point), .broker_id = fault.broker});
+  else if (!context_.cluster.crash(fault.broker, Unsynced::kept, context_.now()))
+    return {};
+  return [this, &fault, cut] {
+    if (cut && context_.cluster.cancel_crash(*cut)) return;
+    context_.findings.reach(cut_point_path, cut.has_value());
+    context_.cluster.restart(fault.broker, context_.now());
+  };
+}
+
+FaultInjector::Undo FaultInjector::lose_tail(const Fault& fault) {
+  StateChecker& checker = checkers_.at(static_cast<std::size_t>(fault.partition.partition));
+  LogHistory& history =
+      fault.kind == FaultKind::lose_input_tail ? checker.input() : checker.snapshots();
+  const std::int64_t end = history.lose_tail(static_cast<std::size_t>(fault.number));
+  fleet_.expect_data_loss();
+  for (int id = 1; id <= broker_count; ++id) {
+    context_.cluster.crash(id, Unsynced::kept, context_.now());
+    context_.cluster.truncate(id, fault.partition.topic, fault.partition.partition, end);
+  }
+  for (int id = 1; id <= broker_count; ++id) context_.cluster.restart(id, context_.now());
+  return [] {};
+}
+
+}  // namespace fencepost::simulation

@@ -1,0 +1,37 @@
+// What one simulated run found. Every part of the run writes to it.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+namespace fencepost::simulation {
+
+struct Findings {
+  std::optional<std::string> violation;  // the first
+  std::set<std::string> permitted;       // harm that Kafka itself allows
+  std::map<std::string, bool> paths;     // whether each rare path was reached
+  std::uint64_t digest = 0;
+  // Set once Kafka may have broken a transaction's atomicity: the cause of any wrong state from
+  // then on.
+  std::string broker_defect;
+  bool is_over = false;  // the run stops
+
+  void violate(const std::string& text) {
+    if (!std::exchange(is_over, true)) violation = text;
+  }
+  void report_wrong_state(const std::string& text) {
+    if (broker_defect.empty()) return violate(text);
+    permitted.insert(broker_defect);
+    is_over = true;
+  }
+  void reach(const std::string& path, bool is_reached = true) {
+    bool& known = paths[path];
+    known = known || is_reached;
+  }
+};
+
+}  // namespace fencepost::simulation

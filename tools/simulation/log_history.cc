@@ -1,0 +1,46 @@
+#include "tools/simulation/log_history.h"
+
+#include <algorithm>
+
+namespace fencepost::simulation {
+
+bool LogHistory::update(const minibroker::Cluster& cluster) {
+  const SharedBytes bytes = cluster.replicated_batches(partition_, end_offset_);
+  if (bytes.empty()) return false;
+  const Result<std::vector<protocol::RecordBatchView>> batches = protocol::open_batches(bytes);
+  for (const protocol::RecordBatchView& batch : *batches) {
+    const protocol::RecordBatchHeader& header = batch.header();
+    end_offset_ = header.last_offset() + 1;
+    if (header.is_control_batch()) {
+      if (const auto marker = protocol::read_marker(batch).value())
+        decide(header.producer_id,
+               marker->type == protocol::ControlType::commit ? Fate::committed : Fate::aborted);
+      continue;
+    }
+    Result<std::vector<protocol::Record>> records = batch.records();
+    for (protocol::Record& record : *records) {
+      open_[header.producer_id].push_back(entries_.size());
+      entries_.push_back({std::move(record), header.base_offset});
+    }
+    if (!header.is_transactional()) decide(header.producer_id, Fate::committed);
+  }
+  return true;
+}
+
+void LogHistory::decide(std::int64_t producer_id, Fate fate) {
+  auto transaction = open_.extract(producer_id);
+  if (!transaction) return;
+  for (const std::size_t index : transaction.mapped()) entries_[index].fate = fate;
+  if (fate == Fate::committed) commits_.push_back(std::move(transaction.mapped()));
+}
+
+std::int64_t LogHistory::lose_tail(std::size_t count) {
+  if (!entries_.empty())
+    end_offset_ = entries_[entries_.size() - std::min(count, entries_.size())].batch_offset;
+  lost_from_ = end_offset_;
+  for (Entry& entry : entries_)
+    if (entry.record.offset >= end_offset_) entry.lost_before = entries_.size();
+  return end_offset_;
+}
+
+}  // namespace fencepost::simulation

@@ -1,0 +1,51 @@
+// Every record that a partition has ever acknowledged, read from the leader's log before compaction
+// or truncation can remove it. It shares no code with the client's reader, which it helps to judge.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "minibroker/cluster.h"
+#include "protocol/records/record_batch.h"
+
+namespace fencepost::simulation {
+
+class LogHistory {
+ public:
+  enum class Fate { open, committed, aborted };
+  struct Entry {
+    protocol::Record record;
+    std::int64_t batch_offset = 0;
+    Fate fate = Fate::open;
+    std::size_t lost_before = SIZE_MAX;  // the index of the first entry written after its loss
+  };
+  using Indexes = std::vector<std::size_t>;
+
+  explicit LogHistory(TopicPartition partition) : partition_(std::move(partition)) {}
+
+  // Reads up to the high watermark. Returns whether anything was new.
+  bool update(const minibroker::Cluster& cluster);
+  // Marks the batches of the last `count` records as lost, and returns the log's new end offset.
+  std::int64_t lose_tail(std::size_t count);
+
+  [[nodiscard]] const TopicPartition& partition() const { return partition_; }
+  [[nodiscard]] const std::vector<Entry>& entries() const { return entries_; }
+  // Committed transactions and plain batches, in commit order.
+  [[nodiscard]] const std::vector<Indexes>& commits() const { return commits_; }
+  [[nodiscard]] bool has_lost_records() const { return lost_from_ >= 0; }
+  [[nodiscard]] std::int64_t lost_from() const { return lost_from_; }  // an offset; -1: no loss
+  [[nodiscard]] std::int64_t end_offset() const { return end_offset_; }
+
+ private:
+  void decide(std::int64_t producer_id, Fate fate);
+
+  TopicPartition partition_;
+  std::vector<Entry> entries_;
+  std::vector<Indexes> commits_;
+  std::map<std::int64_t, Indexes> open_;  // by producer id
+  std::int64_t end_offset_ = 0;
+  std::int64_t lost_from_ = -1;
+};
+
+}  // namespace fencepost::simulation

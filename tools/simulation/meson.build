@@ -1,0 +1,16 @@
+# Deterministic simulation of real Processors. The scenario engine shares its world.
+simulation_dependencies = [fencing, minibroker, dependency('fmt')]
+simulation_lib = static_library('simulation', files(
+  '../scenario/simulated_world.cc',
+  'fault_injector.cc',
+  'fence_checker.cc',
+  'fleet.cc',
+  'hosted_processor.cc',
+  'log_history.cc',
+  'plan.cc',
+  'producers.cc',
+  'run.cc',
+  'simulation.cc',
+  'state_checker.cc',
+), dependencies: simulation_dependencies)
+simulation = declare_dependency(link_with: simulation_lib, dependencies: simulation_dependencies)

@@ -1,0 +1,263 @@
+#include "tools/simulation/plan.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+#include <array>
+
+#include "fencing/processor/settings.h"
+#include "minibroker/internal_topics.h"
+#include "minibroker/sim/cut_points.h"
+
+namespace fencepost::simulation {
+
+namespace {
+
+using protocol::ApiKey;
+using std::chrono::seconds;
+
+constexpr Duration session_timeout = seconds(3);
+
+struct FaultText {
+  std::string_view name;
+  std::string_view sentence;
+};
+
+// In the order of FaultKind.
+constexpr std::array<FaultText, fault_kind_count> fault_texts{{
+    {"worker paused", "pause {worker} for {time}"},
+    {"worker killed", "kill {worker} and restart it after {time}"},
+    {"worker stopped", "stop {worker} and restart it after {time}"},
+    {"worker cut off", "cut {worker} off for {time}"},
+    {"request held", "hold a request of {worker} for {time}"},
+    {"response held", "hold a response to {worker} for {time}"},
+    {"request lost", "lose a request of {worker}"},
+    {"response lost", "lose a response to {worker}"},
+    {"request duplicated", "duplicate a request of {worker}"},
+    {"error response", "return an error to {worker}"},
+    {"markers held", "hold the transaction markers for broker {broker} for {time}"},
+    {"broker crashed", "crash broker {broker} for up to {time}"},
+    {"broker paused", "pause broker {broker} for {time}"},
+    {"broker isolated", "cut broker {broker} off from the cluster, not from clients, for {time}"},
+    {"leader election", "elect broker {broker} leader of {partition}"},
+    {"foreign transaction", "keep a foreign transaction open on {partition} for {time}"},
+    {"input tail lost", "lose the tail of {partition} in a power failure of all brokers"},
+    {"snapshot tail lost", "lose the tail of {partition} in a power failure of all brokers"},
+    {"all workers down", "kill all workers for {time}"},
+}};
+
+class Dice {
+ public:
+  Dice(std::uint64_t seed, std::string_view name) : random_(Random(seed).next(), name) {}
+  int between(int low, int high) {
+    const int count = high - low + 1;
+    return low + static_cast<int>(random_.below(static_cast<std::uint64_t>(count)));
+  }
+  bool one_in(int count) { return between(1, count) == 1; }
+  template <class Items>
+  auto pick(const Items& items) {
+    return items[random_.below(items.size())];
+  }
+
+ private:
+  Random random_;
+};
+
+ApiKey draw_trigger(Dice& dice, const Plan& plan) {
+  const bool is_classic = plan.protocol != "consumer";
+  const auto group = [is_classic](ApiKey key) {
+    return is_classic ? key : ApiKey::consumer_group_heartbeat;
+  };
+  return dice.pick(std::array{
+      ApiKey::produce, ApiKey::produce, ApiKey::produce, ApiKey::end_txn, ApiKey::end_txn,
+      ApiKey::end_txn, ApiKey::txn_offset_commit, ApiKey::txn_offset_commit,
+      plan.era.bumps_epoch_at_end() ? ApiKey::txn_offset_commit : ApiKey::add_partitions_to_txn,
+      ApiKey::init_producer_id, ApiKey::offset_fetch, ApiKey::list_offsets, ApiKey::fetch,
+      group(ApiKey::join_group), group(ApiKey::sync_group), group(ApiKey::heartbeat)});
+}
+
+Fault draw_fault(Dice& dice, const Plan& plan, FaultKind kind) {
+  Fault fault;
+  fault.kind = kind;
+  fault.start = milliseconds(dice.between(0, static_cast<int>(to_milliseconds(fault_window))));
+  fault.duration =
+      milliseconds(dice.one_in(3) ? dice.between(10, 2'000) : dice.between(2'000, 8'000));
+  if (kind == FaultKind::isolate_broker) fault.duration *= 2;
+  if (kind == FaultKind::outage) fault.duration = seconds(75);
+  fault.worker = dice.between(0, plan.workers - 1);
+  fault.broker = dice.between(1, broker_count);
+  fault.partition = {kind == FaultKind::lose_input_tail ? input_topic : snapshot_topic,
+                     dice.between(0, plan.partitions - 1)};
+  if (kind == FaultKind::elect)
+    fault.partition =
+        dice.pick(std::array<TopicPartition, 4>{fault.partition,
+                                                {input_topic, fault.partition.partition},
+                                                {minibroker::consumer_offsets_topic, 0},
+                                                {minibroker::transaction_state_topic, 0}});
+  const bool is_of_worker = kind <= FaultKind::cut_off_worker;
+  if (is_of_worker ? dice.one_in(2) : kind <= FaultKind::error_response)
+    fault.trigger = draw_trigger(dice, plan);
+  if (kind == FaultKind::crash_broker && !dice.one_in(4))
+    fault.cut_point = dice.pick(minibroker::sim::cut_points());
+  return fault;
+}
+
+// Each seed uses a few kinds often. That reaches deeper states than every kind now and then.
+std::vector<Fault> draw_faults(const Plan& plan) {
+  Dice dice(plan.seed, "faults");
+  std::vector<FaultKind> mix{
+      static_cast<FaultKind>(dice.between(0, static_cast<int>(FaultKind::cut_off_worker)))};
+  for (int count = dice.between(1, 5); count > 0; --count)
+    mix.push_back(
+        static_cast<FaultKind>(dice.between(0, static_cast<int>(FaultKind::foreign_transaction))));
+  std::vector<Fault> faults;
+  for (int count = dice.between(3, 14); count > 0; --count)
+    faults.push_back(draw_fault(dice, plan, dice.pick(mix)));
+  // Some faults strike the same worker while it recovers from the one before.
+  for (std::size_t i = 1; i < faults.size(); ++i) {
+    if (!dice.one_in(3)) continue;
+    faults[i].worker = faults[i - 1].worker;
+    faults[i].start = faults[i - 1].start + milliseconds(dice.between(1, 500));
+  }
+  if (plan.expires_offsets) faults.push_back(draw_fault(dice, plan, FaultKind::outage));
+  if (!plan.has_transactional_input && dice.one_in(10))
+    faults.push_back(draw_fault(
+        dice, plan, dice.one_in(3) ? FaultKind::lose_snapshot_tail : FaultKind::lose_input_tail));
+  std::ranges::stable_sort(faults, {}, &Fault::start);
+  int number = 0;
+  for (Fault& fault : faults) fault.number = ++number;
+  return faults;
+}
+
+std::string in_seconds(Duration duration) {
+  return fmt::format("{:.3f}s", std::chrono::duration<double>(duration).count());
+}
+
+}  // namespace
+
+Plan draw_plan(std::uint64_t seed) {
+  Dice dice(seed, "world");
+  Plan plan;
+  plan.seed = seed;
+  plan.era = dice.pick(minibroker::eras());
+  plan.protocol = dice.one_in(2) ? "eager" : "cooperative";
+  if (plan.era.group_version > 0 && dice.one_in(2)) plan.protocol = "consumer";
+  plan.workers = dice.between(2, 3);
+  plan.partitions = dice.between(1, 3);
+  plan.has_static_members = dice.one_in(5);
+  plan.has_hasty_leader = plan.protocol == "cooperative" && dice.one_in(2);
+  plan.has_transactional_input = dice.one_in(5);
+  plan.has_small_fetches = dice.one_in(4);
+  plan.compacts = dice.one_in(2);
+  plan.expires_ids = dice.one_in(4);
+  plan.expires_offsets = dice.one_in(25);
+  plan.flush.interval = milliseconds(dice.pick(std::array{0, 100, 900}));
+  plan.flush.keys_max = dice.one_in(4) ? 2 : 0;
+  plan.flush.offset_interval = seconds(1);
+  plan.faults = draw_faults(plan);
+  // Replication is half the cost of a run, and only matters when a broker can fail.
+  const bool fails_over = std::ranges::any_of(plan.faults, [](const Fault& it) {
+    return it.kind >= FaultKind::crash_broker && it.kind <= FaultKind::elect;
+  });
+  plan.replicas = fails_over ? dice.between(2, broker_count) : 1;
+  return plan;
+}
+
+// Timeouts are seconds instead of Kafka's minutes, so that faults outlast them in a short run.
+minibroker::ClusterSettings cluster_settings(const Plan& plan) {
+  minibroker::ClusterSettings settings;
+  settings.broker_count = broker_count;
+  settings.era = plan.era;
+  settings.seed = plan.seed;
+  settings.start = Instant(seconds(1'767'225'600));
+  settings.latency = milliseconds(1);
+  settings.connections_keep_order = true;
+  settings.min_insync_replicas = settings.transaction_state_log_min_isr = (plan.replicas + 1) / 2;
+  settings.offsets_topic_replication_factor = settings.transaction_state_log_replication_factor =
+      plan.replicas;
+  settings.offsets_topic_num_partitions = settings.transaction_state_log_num_partitions = 1;
+  settings.group_initial_rebalance_delay = Duration();
+  settings.group_min_session_timeout = settings.group_consumer_session_timeout = session_timeout;
+  settings.group_consumer_heartbeat_interval = seconds(1);
+  settings.broker_session_timeout = seconds(2);
+  settings.replica_lag_time_max = settings.request_timeout = broker_request_timeout;
+  settings.replica_fetch_wait_max = seconds(1);
+  settings.transaction_abort_timed_out_transaction_cleanup_interval = seconds(1);
+  std::map<std::string, std::string> config{{"cleanup.policy", "compact"}};
+  if (plan.compacts) {
+    settings.log_initial_task_delay = settings.log_cleaner_backoff = seconds(1);
+    config.insert({{"segment.ms", "500"}, {"min.cleanable.dirty.ratio", "0.01"}});
+    // With both offsets and tombstones gone, no policy can restore the exact state.
+    if (!plan.expires_offsets) config["delete.retention.ms"] = "4000";
+  }
+  if (plan.expires_ids) {
+    settings.transactional_id_expiration = settings.producer_id_expiration = seconds(4);
+    settings.transaction_remove_expired_transaction_cleanup_interval = seconds(1);
+    settings.producer_id_expiration_check_interval = seconds(1);
+  }
+  if (plan.expires_offsets) {
+    settings.offsets_retention_minutes = 1;
+    settings.offsets_retention_check_interval = seconds(5);
+  }
+  settings.topics = {{input_topic, plan.partitions, plan.replicas},
+                     {snapshot_topic, plan.partitions, plan.replicas, config}};
+  return settings;
+}
+
+fencing::ProcessorOptions processor_options(const Plan& plan, int worker) {
+  fencing::ProcessorOptions options{
+      .input = input_topic, .snapshots = snapshot_topic, .flush = plan.flush};
+  options.settings = {"bootstrap.servers=broker-1:9092",
+                      "client.id=" + worker_name(worker),
+                      fmt::format("group.id={}", group_id),
+                      fmt::format("session.timeout.ms={}", to_milliseconds(session_timeout)),
+                      "max.poll.interval.ms=5000",
+                      "request.timeout.ms=2000",
+                      "delivery.timeout.ms=4000",
+                      "transaction.timeout.ms=6000",
+                      "fetch.max.wait.ms=700"};
+  fencing::add_protocol_settings(plan.protocol, options.settings);
+  if (plan.has_static_members)
+    options.settings.push_back("group.instance.id=" + worker_name(worker));
+  if (plan.has_small_fetches)
+    options.settings.insert(options.settings.end(),
+                            {"max.partition.fetch.bytes=400", "batch.size=250"});
+  return options;
+}
+
+std::string worker_name(int worker) {
+  return fmt::format("worker-{}", worker);
+}
+
+std::string describe_world(const Plan& plan) {
+  std::string text = fmt::format("Kafka {}, {} rebalances, {} workers, {} {}, flush interval {}",
+                                 plan.era.name, plan.protocol, plan.workers, plan.partitions,
+                                 plan.partitions == 1 ? "partition" : "partitions",
+                                 in_seconds(plan.flush.interval));
+  text += fmt::format(", replication factor {}", plan.replicas);
+  if (plan.has_static_members) text += ", static members";
+  if (plan.has_hasty_leader) text += ", a leader that reassigns without waiting";
+  if (plan.has_transactional_input) text += ", transactional input";
+  if (plan.has_small_fetches) text += ", small fetches and batches";
+  if (plan.compacts) text += ", compaction";
+  if (plan.expires_ids) text += ", id expiry";
+  if (plan.expires_offsets) text += ", offset expiry";
+  return text;
+}
+
+std::string_view to_string(FaultKind kind) {
+  return fault_texts.at(static_cast<std::size_t>(kind)).name;
+}
+
+std::string to_string(const Fault& fault) {
+  std::string text =
+      "at " + in_seconds(fault.start) + ", " +
+      fmt::format(fmt::runtime(fault_texts.at(static_cast<std::size_t>(fault.kind)).sentence),
+                  fmt::arg("worker", worker_name(fault.worker)), fmt::arg("broker", fault.broker),
+                  fmt::arg("time", in_seconds(fault.duration)),
+                  fmt::arg("partition", to_string(fault.partition)));
+  if (fault.trigger) text += fmt::format(", at its next {}", to_string(*fault.trigger));
+  if (!fault.cut_point.empty()) text += fmt::format(", at {}", fault.cut_point);
+  return text;
+}
+
+}  // namespace fencepost::simulation

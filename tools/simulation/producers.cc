@@ -1,0 +1,96 @@
+#include "tools/simulation/producers.h"
+
+namespace fencepost::simulation {
+
+namespace {
+
+protocol::NewRecord to_new_record(const GeneratedRecord& generated) {
+  protocol::NewRecord record;
+  record.timestamp = protocol::no_timestamp;
+  if (generated.key) record.key = SharedBytes::copy_of(*generated.key);
+  if (generated.value) record.value = SharedBytes::copy_of(*generated.value);
+  return record;
+}
+
+}  // namespace
+
+Producers::Producers(Context& context)
+    : context_(context),
+      client_(
+          context.world->network(), context.world->clock(), context.world->bootstrap(),
+          {.connection = {.client_id = "producer", .request_timeout = std::chrono::seconds(1)}}),
+      random_(Random(context.plan.seed).next(), "input") {}
+
+Producers::~Producers() {
+  context_.world->run_until([this] { return is_idle(); });
+}
+
+void Producers::feed(int bursts, Duration gap_max) {
+  spawn(write_input(bursts, gap_max));
+}
+
+void Producers::hold_transaction(const Fault& fault) {
+  spawn(write_and_abort(fault));
+}
+
+void Producers::spawn(asio::awaitable<void> work) {
+  ++running_;
+  asio::co_spawn(context_.world->io(), std::move(work), [this](const std::exception_ptr& thrown) {
+    --running_;
+    if (thrown) context_.findings.violate("the workload's generator throws");
+  });
+}
+
+client::TransactionalProducer Producers::make_producer(
+    std::optional<std::string> transactional_id) {
+  client::TransactionalProducerOptions options;
+  options.transactional_id = std::move(transactional_id);
+  options.transaction_timeout = std::chrono::seconds(10);
+  options.pipeline.delivery_timeout = std::chrono::seconds(2);
+  return {context_.world->io().get_executor(), client_, options};
+}
+
+void Producers::append_burst(client::TransactionalProducer& producer) {
+  const auto partition = static_cast<std::int32_t>(
+      random_.below(static_cast<std::uint64_t>(context_.plan.partitions)));
+  for (std::uint64_t count = 1 + random_.below(5); count > 0; --count)
+    producer.append({input_topic, partition},
+                    to_new_record(context_.options.workload.generate(random_)));
+}
+
+asio::awaitable<void> Producers::write_input(int bursts, Duration gap_max) {
+  const bool is_transactional = context_.plan.has_transactional_input;
+  client::TransactionalProducer producer =
+      make_producer(is_transactional ? std::optional<std::string>("input") : std::nullopt);
+  client::ProducerOutcome outcome = co_await producer.init();
+  for (int burst = 0; burst < bursts && !context_.findings.is_over; ++burst) {
+    const Duration gap(random_.below(static_cast<std::uint64_t>(gap_max.count())));
+    co_await client_.clock().sleep_until(context_.now() + gap);
+    if (!outcome.ok()) outcome = co_await producer.init();
+    if (outcome.ok() && is_transactional) outcome = co_await producer.begin();
+    if (!outcome.ok()) continue;
+    append_burst(producer);
+    outcome = co_await producer.flush();
+    if (!outcome.ok() || !is_transactional) continue;
+    if (random_.below(4) == 0)
+      outcome = co_await producer.abort();
+    else
+      outcome = co_await producer.commit();
+  }
+  co_await producer.shut_down();
+}
+
+asio::awaitable<void> Producers::write_and_abort(const Fault& fault) {
+  client::TransactionalProducer producer =
+      make_producer("stranger-" + std::to_string(fault.number));
+  client::ProducerOutcome outcome = co_await producer.init();
+  if (outcome.ok()) outcome = co_await producer.begin();
+  if (outcome.ok()) {
+    producer.append(fault.partition, to_new_record({"k1", "never committed"}));
+    co_await client_.clock().sleep_until(context_.now() + fault.duration);
+    co_await producer.abort();
+  }
+  co_await producer.shut_down();
+}
+
+}  // namespace fencepost::simulation

@@ -1,0 +1,72 @@
+// Deterministic simulation of real Processors on a 3-broker minibroker, in virtual time. This is
+// the entry header: `fencepost torture --simulated` calls simulate(), and so can a test with its
+// own fold.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "fencing/processor.h"
+#include "protocol/base/random.h"
+
+namespace fencepost::simulation {
+
+struct GeneratedRecord {
+  std::optional<std::string> key;
+  std::optional<std::string> value;
+};
+
+// Both functions must be deterministic, and thread-safe with more than one job.
+struct Workload {
+  fencing::Fold fold;
+  std::function<GeneratedRecord(Random& random)> generate;
+};
+
+// An order-sensitive hash for each key, with removals, keyless records and records without effect.
+Workload default_workload();
+
+struct SimulationOptions {
+  Workload workload = default_workload();
+  std::uint64_t runs = 100;
+  std::uint64_t seed = 1;  // of the first run; the others count up
+  int jobs = 1;            // threads; the report does not depend on it
+  fencing::Fence fence = fencing::Fence::generation;
+  // For a replay: inject only the faults with these numbers.
+  std::optional<std::vector<int>> faults = {};
+  std::function<void(const std::string& line)> trace = {};  // faults and the workers' logs
+  std::function<void(std::uint64_t seed)> on_run = {};      // before each run, on its thread
+};
+
+struct Failure {
+  std::uint64_t seed = 0;
+  std::string world;                  // what the seed drew
+  std::string violation;              // with only the faults below
+  std::map<int, std::string> faults;  // by number; the run passes without any one of them
+};
+
+struct Occurrences {
+  std::uint64_t runs = 0;
+  std::uint64_t first_seed = UINT64_MAX;
+  bool operator==(const Occurrences&) const = default;
+};
+
+struct SimulationReport {
+  std::uint64_t runs = 0;          // up to and including a failed one
+  std::optional<Failure> failure;  // of the lowest failing seed
+  // The rest is filled only when every run passed.
+  std::map<std::string, Occurrences> paths;      // includes those never reached
+  std::map<std::string, Occurrences> permitted;  // harm that Kafka itself allows
+  std::uint64_t digest = 0;                      // of the final clusters
+
+  [[nodiscard]] bool ok() const { return !failure; }
+};
+
+// Stops at the first violation and shrinks its fault list.
+SimulationReport simulate(const SimulationOptions& options);
+std::string to_string(const SimulationReport& report);
+
+}  // namespace fencepost::simulation

@@ -1,0 +1,36 @@
+// The options of `fencepost torture`, and the command line that they give each worker.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "tools/cluster_command.h"
+#include "tools/torture/simulated.h"
+#include "tools/torture/topics.h"
+
+namespace fencepost::tools {
+
+struct TortureOptions {
+  ClusterOptions cluster;
+  std::string duration = "60s";
+  std::string protocol = "eager";
+  std::string fence = "generation";
+  std::string log_folder;
+  std::uint64_t seed = 1;
+  int workers = 3;
+  int partitions = 4;
+  int replicas = 1;
+  int keys = 20;
+  int events_per_second = 200;
+  std::string program;  // empty: `fencepost worker`
+  SimulatedTorture simulated;
+};
+
+constexpr Duration classic_session_timeout = std::chrono::seconds(6);
+
+std::vector<std::string> worker_arguments(const TortureOptions& options,
+                                          const TortureTopics& topics,
+                                          const client::Address& proxy);
+
+}  // namespace fencepost::tools

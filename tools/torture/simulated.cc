@@ -1,0 +1,101 @@
+#include "tools/torture/simulated.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <csignal>
+
+#include "protocol/base/text.h"
+#include "tools/cluster_command.h"
+#include "tools/complain.h"
+#include "tools/exit_code.h"
+#include "tools/simulation/simulation.h"
+
+namespace fencepost::tools {
+
+namespace {
+
+// A failed CHECK or a crash ends the process, and must still name its seed.
+thread_local std::string crash_note;
+
+void print_crash_note(int signal) {
+  [[maybe_unused]] const auto written = write(STDERR_FILENO, crash_note.data(), crash_note.size());
+  std::signal(signal, SIG_DFL);
+  std::raise(signal);
+}
+
+std::string simulation_replay(std::uint64_t seed, const std::string& fence) {
+  return fmt::format("fencepost torture --simulated --runs 1 --seed {}{} --trace", seed,
+                     fence == "none" ? " --fence none" : "");
+}
+
+std::optional<std::vector<int>> parse_fault_numbers(const std::string& text) {
+  std::vector<int> numbers;
+  if (text == "none") return numbers;
+  for (const std::string& item : split_at(text, ',')) {
+    numbers.push_back(parse_number<int>(trimmed(item)).value_or(0));
+    if (numbers.back() < 1) return std::nullopt;
+  }
+  return numbers;
+}
+
+}  // namespace
+
+void SimulatedTorture::add_to(CLI::App& torture) {
+  const std::vector<CLI::Option*> others = torture.get_options();
+  torture.option_defaults()->group("Simulation");
+  CLI::Option* simulated =
+      torture.add_flag("--simulated", is_chosen,
+                       "Run Processors and three brokers in this process, in virtual time. Each "
+                       "seed draws its own release, protocol and faults");
+  // A check instead of excludes(), which would list every pair in the help.
+  simulated->check([others](const std::string&) {
+    for (const CLI::Option* it : others)
+      if (it->count() > 0 && it->get_name() != "--seed" && it->get_name() != "--fence" &&
+          it->get_name() != "--help")
+        return it->get_name() + " is for a real cluster; in a simulation the seed decides";
+    return std::string();
+  });
+  torture.add_option("--runs", runs, "Number of seeds, counting up from --seed")
+      ->check(CLI::PositiveNumber)
+      ->capture_default_str()
+      ->needs(simulated);
+  CLI::Option* threads =
+      torture.add_option("--jobs", jobs, "Number of threads; the result does not depend on it")
+          ->check(CLI::Range(1, 256))
+          ->capture_default_str()
+          ->needs(simulated);
+  torture.add_option("--faults", faults, "Inject only these faults of the seed, as 2,5 or none")
+      ->needs(simulated);
+  torture.add_flag("--trace", traces, "Print faults, cluster events and the workers' logs")
+      ->needs(simulated)
+      ->excludes(threads);
+}
+
+int SimulatedTorture::run(std::uint64_t seed, const std::string& fence) const {
+  simulation::SimulationOptions options{.runs = runs, .seed = seed, .jobs = jobs};
+  if (fence == "none") options.fence = fencing::Fence::none;
+  if (!faults.empty()) {
+    options.faults = parse_fault_numbers(faults);
+    if (!options.faults) return refuse("torture", "--faults takes fault numbers, as 2,5, or none");
+  }
+  if (traces) options.trace = say;
+  const bool shows_progress = !traces && isatty(STDERR_FILENO) != 0;
+  options.on_run = [&](std::uint64_t current) {
+    crash_note = "\nthe run crashed; replay: " + simulation_replay(current, fence) + "\n";
+    if (shows_progress) complain("\rrun {} of {}", current - seed + 1, runs);
+  };
+  for (const int signal : {SIGABRT, SIGSEGV}) std::signal(signal, print_crash_note);
+  const simulation::SimulationReport report = simulation::simulate(options);
+  if (shows_progress) complain("\n");
+  fmt::print("{}", to_string(report));
+  if (report.ok()) return exit_held;
+  std::vector<std::string> numbers;
+  for (const auto& [number, text] : report.failure->faults)
+    numbers.push_back(std::to_string(number));
+  fmt::print("replay  {} --faults {}\n", simulation_replay(report.failure->seed, fence),
+             numbers.empty() ? "none" : join(numbers, ","));
+  return exit_not_held;
+}
+
+}  // namespace fencepost::tools
