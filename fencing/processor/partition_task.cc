@@ -58,6 +58,8 @@ PartitionTask::PartitionTask(const asio::any_io_executor& executor, client::Clus
 }
 
 client::Task<void> PartitionTask::run() {
+  if (options_.owner.input == options_.owner.snapshots)
+    after(invalid_argument("the input topic cannot also be the snapshot topic"));
   while (!is_stopping() && !failure_) {
     const bool is_owned = co_await take_over();
     if (is_owned) co_await process();

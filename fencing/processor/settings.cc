@@ -137,8 +137,8 @@ Result<void> resolve_connection(const client::Configuration& configuration,
 
 Result<ProcessorSettings> resolve_settings(const ProcessorOptions& options, Fold fold) {
   if (!fold) return invalid_argument("a Processor needs a fold");
-  if (options.input.empty() || options.snapshots.empty() || options.input == options.snapshots)
-    return invalid_argument("a Processor needs an input topic and a different snapshot topic");
+  if (options.input.empty() || options.snapshots.empty())
+    return invalid_argument("a Processor needs an input topic and a snapshot topic");
   client::Configuration configuration;
   ConsumerSettings consumer(configuration.settings());
   if (Result<void> read = read_settings(options, configuration, consumer); !read)

@@ -293,6 +293,12 @@ TEST_CASE("Client settings reach the producer and the first start", "[processor]
   CHECK(world.brokers().transactions().at(0).timeout == std::chrono::seconds(7));
 }
 
+TEST_CASE("A Processor does not fold its own snapshots", "[processor]") {
+  ProcessorWorld world;
+  world.options.input = "state";
+  CHECK(world.process() == "state-0: the input topic cannot also be the snapshot topic");
+}
+
 TEST_CASE("A wrong setting ends run() with its name", "[processor]") {
   const std::string setting = GENERATE("group.id=", "session.timeout.ms=soon", "group.protocol=x",
                                        "partition.assignment.strategy=roundrobin", "no.such.key=1");

@@ -42,7 +42,7 @@ asio::awaitable<void> count(fencing::PartitionOwner& owner, client::ClusterClien
 }
 
 asio::awaitable<void> release(fencing::PartitionOwner& owner) {
-  co_await owner.release();
+  co_await owner.release();  // NOLINT(clang-diagnostic-unused-result): as released
 }
 
 int main(int, char** argv) {
