@@ -44,13 +44,22 @@ asio_coroutines = ['-DASIO_HAS_CO_AWAIT=1', '-DASIO_HAS_STD_COROUTINE=1']
 # Asio is compiled once, here, for the few folders that may use it. Whether it takes aligned_alloc
 # depends on what was included before it, so that one file would free what another allocated
 # otherwise: it is told not to.
-asio = declare_dependency(
-  compile_args: ['-DASIO_STANDALONE', '-DASIO_SEPARATE_COMPILATION', '-DASIO_NO_DEPRECATED',
-    '-DASIO_DISABLE_STD_ALIGNED_ALLOC'] + (is_clang ? asio_coroutines : []),
+asio_options = ['-DASIO_STANDALONE', '-DASIO_SEPARATE_COMPILATION', '-DASIO_NO_DEPRECATED',
+  '-DASIO_DISABLE_STD_ALIGNED_ALLOC']
+asio = declare_dependency(compile_args: asio_options + (is_clang ? asio_coroutines : []),
   dependencies: [dependency('threads')])
 asio_lib = static_library('asio', 'client/asio.cc', dependencies: [asio],
   override_options: ['warning_level=0'])
 asio = declare_dependency(dependencies: [asio], link_with: asio_lib)
+
+# Arguments of a custom_target() that joins its inputs into an installed library. In a build with
+# tests, the tests that install the libraries depend on them.
+installed_archive = {
+  'command': [find_program('tools/packaging/merge_archives'), '@OUTPUT@', '@INPUT@'],
+  'build_by_default': not get_option('tests'),
+  'install': true,
+  'install_dir': get_option('libdir'),
+}
 
 subdir('protocol')
 subdir('minibroker')
@@ -60,4 +69,7 @@ subdir('tools')
 fencepost = executable('fencepost', tools_sources, dependencies: tools_dependencies,
   cpp_args: '-DFENCEPOST_VERSION="' + meson.project_version() + '"',
   override_options: hardly_optimised, install: true)
-subdir('tests')
+subdir('tools/packaging')
+if get_option('tests')
+  subdir('tests')
+endif

@@ -72,3 +72,5 @@ client_lib = static_library('client', client_sources,
   dependencies: [protocol, asio, dependency('cpp-httplib'), dependency('nlohmann_json'),
     dependency('re2')])
 client = declare_dependency(link_with: client_lib, dependencies: [protocol, asio])
+client_installed = custom_target(output: 'libfencepost-client.a',
+  input: [protocol_lib, client_lib, asio_lib], kwargs: installed_archive)

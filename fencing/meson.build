@@ -26,4 +26,7 @@ fencing_example_lib = static_library('fencing_example', files(
 ), dependencies: [fencing])
 fencing_example = declare_dependency(link_with: fencing_example_lib, dependencies: [fencing])
 
+fencing_installed = custom_target(output: 'libfencepost-fencing.a',
+  input: [fencing_lib, fencing_example_lib], kwargs: installed_archive)
+
 fencing_service = executable('service', 'example/service.cc', dependencies: [fencing])

@@ -32,6 +32,7 @@ subdir('tools')
 subdir('bench')
 subdir('interop')
 subdir('crash')
+subdir('packages')
 
 if is_clang
   subdir('fuzz')

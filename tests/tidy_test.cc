@@ -216,10 +216,24 @@ TEST_CASE("A header, and a source without one, opens with what it is", "[tidy]")
 }
 
 TEST_CASE("The top level holds nothing but what the layout names", "[tidy]") {
-  const std::set<std::string> allowed = {".cache",    ".ci",         ".clang-format", ".clang-tidy",
-                                         ".git",      ".gitignore",  "README.md",     "client",
-                                         "fencing",   "meson.build", "minibroker",    "protocol",
-                                         "scenarios", "tests",       "tools"};
+  const std::set<std::string> allowed = {".cache",
+                                         ".ci",
+                                         ".clang-format",
+                                         ".clang-tidy",
+                                         ".git",
+                                         ".gitignore",
+                                         "README.md",
+                                         "client",
+                                         "fencing",
+                                         "meson.build",
+                                         "minibroker",
+                                         "protocol",
+                                         "scenarios",
+                                         "tests",
+                                         "tools",
+                                         "LICENSE",
+                                         "meson_options.txt",
+                                         "pyproject.toml"};
   std::vector<std::string> violations;
   for (const auto& entry : fs::directory_iterator(FENCEPOST_SOURCE_ROOT)) {
     const std::string name = entry.path().filename();

@@ -31,22 +31,5 @@ minibroker_server_lib = static_library('minibroker_server', files(
   dependencies: [minibroker, asio, httplib, dependency('nlohmann_json')])
 minibroker_server = declare_dependency(link_with: minibroker_server_lib,
   dependencies: [minibroker, asio])
-
-# Meson 1.0 looks for one unit too many in a library that goes into another, when they come out even.
-foreach sources : [protocol_sources, minibroker_sources]
-  assert(get_option('unity') == 'off' or sources.length() % get_option('unity_size') != 0,
-    'choose another unity_size: @0@ files divide by it'.format(sources.length()))
-endforeach
-
-# The cluster as an installed library, for test processes: one archive, its headers, pkg-config.
-minibroker_installed = static_library('fencepost-minibroker',
-  link_whole: [protocol_lib, minibroker_lib, minibroker_server_lib, asio_lib],
-  install: true, build_by_default: false)
-import('pkgconfig').generate(
-  name: 'fencepost-minibroker',
-  description: 'A Kafka cluster in one process, deterministic, for tests',
-  libraries: [minibroker_installed, '-pthread'],
-  requires: ['libssl', 'libcrypto', 'libisal', 'liblz4', 'libzstd', 'snappy', 'zlib', 're2',
-    'libxxhash', 'cpp-httplib'],
-  subdirs: 'fencepost')
-meson.add_install_script('install_headers', get_option('includedir') / 'fencepost')
+minibroker_installed = custom_target(output: 'libfencepost-minibroker.a',
+  input: [protocol_lib, minibroker_lib, minibroker_server_lib, asio_lib], kwargs: installed_archive)

@@ -14,3 +14,5 @@ simulation_lib = static_library('simulation', files(
   'state_checker.cc',
 ), dependencies: simulation_dependencies)
 simulation = declare_dependency(link_with: simulation_lib, dependencies: simulation_dependencies)
+simulation_installed = custom_target(output: 'libfencepost-simulation.a',
+  input: [simulation_lib], kwargs: installed_archive)

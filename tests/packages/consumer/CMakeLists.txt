@@ -1,0 +1,11 @@
+# A user's project. libraries.py copies it out of the checkout and adds service.cc.
+cmake_minimum_required(VERSION 3.16)
+project(consumer CXX)
+
+find_package(fencepost-fencing 0.1 REQUIRED)
+add_executable(service service.cc)
+target_link_libraries(service PRIVATE fencepost::fencing)
+
+find_package(fencepost-simulation REQUIRED)
+add_executable(simulated_fold simulated_fold.cc)
+target_link_libraries(simulated_fold PRIVATE fencepost::simulation)

@@ -1,0 +1,85 @@
+#!/usr/bin/env python3
+"""Installs into a temporary folder, and builds and runs a user's programs there.
+
+usage: libraries.py BUILD_DIR      after `ninja installable`
+"""
+
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "interop"))
+import cases
+from cluster_process import ClusterProcess
+from shell import ROOT, run
+
+
+def cmake_builds(prefix):
+    shutil.copytree(ROOT / "tests/packages/consumer", "project")
+    shutil.copy(ROOT / "fencing/example/service.cc", "project")
+    run("cmake", "-G", "Ninja", "-S", "project", "-B", "out", f"-DCMAKE_PREFIX_PATH={prefix}")
+    run("cmake", "--build", "out", "-j", "1")
+    assert run("out/simulated_fold") == "3 runs passed\n"
+
+
+def service_sums(prefix):
+    fencepost = prefix / "bin/fencepost"
+    config = ["--config=log.cleanup.policy=compact", "--config=group.initial.rebalance.delay.ms=0"]
+    cluster = ClusterProcess(fencepost, "--topic=in", "--topic=state", *config)
+    address = "{}:{}".format(*cluster.address)
+    run("kcat", "-P", "-b", address, "-t", "in", "-K:", input="a:1200\nb:5\na:34\n")
+    settings = [f"bootstrap.servers={address}", "group.id=sums"]
+    recover = [fencepost, "recover", "state-0", "--bootstrap", address]
+    service = subprocess.Popen(["out/service", "in", "state", *settings])
+    try:
+        deadline = time.monotonic() + 60
+        while b"1234" not in subprocess.run(recover, capture_output=True, check=False).stdout:
+            assert service.poll() is None and time.monotonic() < deadline
+            time.sleep(0.2)
+        service.terminate()
+        assert service.wait(30) == 0
+    finally:
+        service.kill()
+        cluster.end()
+
+
+def pkg_config_is_complete(prefix):
+    """Links every object of each library, so a missing dependency fails whatever a user calls."""
+    Path("main.cc").write_text("int main() {}\n")
+    for name in ["client", "fencing", "minibroker", "simulation"]:
+        archive = next(prefix.rglob(f"libfencepost-{name}.a"))
+        query = ["pkg-config", f"--define-variable=prefix={prefix}", "--libs", f"fencepost-{name}"]
+        flags = shlex.split(run(*query, env={"PKG_CONFIG_PATH": archive.parent / "pkgconfig"}))
+        run("c++", "main.cc", "-Wl,--whole-archive", archive, "-Wl,--no-whole-archive", *flags)
+
+
+def headers_are_complete(prefix):
+    folder = prefix / "include/fencepost"
+    needed = re.findall(r"`(\S+\.h)`", (ROOT / "tools/packaging/README.md").read_text())
+    assert "fencing/processor.h" in needed
+    for header in folder.rglob("*.h"):
+        needed += re.findall(r'#include "(.*)"', header.read_text())
+    missing = [path for path in needed if not (folder / path).is_file()]
+    assert not missing, missing
+
+
+def main(build):
+    if not (shutil.which("cmake") and shutil.which("kcat")):
+        print("skipped: this test needs cmake and kcat")
+        sys.exit(77)
+    with tempfile.TemporaryDirectory() as work:
+        os.chdir(work)
+        run("meson", "install", "-C", build, "--no-rebuild", "--destdir", Path(work, "root"))
+        prefix = next(Path(work).rglob("bin/fencepost")).parents[1]
+        checks = [cmake_builds, service_sums, pkg_config_is_complete, headers_are_complete]
+        cases.run([(check.__name__, check) for check in checks], prefix)
+
+
+if __name__ == "__main__":
+    main(Path(sys.argv[1]).resolve())

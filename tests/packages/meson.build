@@ -1,0 +1,5 @@
+# Fencepost as it is used outside the checkout.
+if get_option('b_sanitize') == 'none'
+  test('libraries', find_program('libraries.py'), args: [meson.project_build_root()],
+    depends: installable, suite: 'interop', env: interop_environment, timeout: 240)
+endif

@@ -1,0 +1,60 @@
+# The pkg-config and CMake packages. `parts` names other packages of ours, and `modules` names
+# third-party pkg-config modules.
+shared_modules = ['libssl', 'libcrypto', 'libisal', 'liblz4', 'libzstd', 'snappy', 'zlib', 're2',
+  'cpp-httplib']
+packages = {
+  'client': {
+    'description': 'A Kafka transaction client',
+    'modules': shared_modules,
+    'flags': asio_options + asio_coroutines,
+  },
+  'fencing': {
+    'description': 'Exactly-once stateful processing on Kafka, with one writer per partition',
+    'parts': ['client'],
+  },
+  'minibroker': {
+    'description': 'A Kafka cluster in one process, deterministic, for tests',
+    'modules': shared_modules + ['libxxhash'],
+  },
+  'simulation': {
+    'description': 'Deterministic simulation of Processors under random faults',
+    'parts': ['fencing', 'minibroker'],
+    'modules': ['fmt'],
+  },
+}
+
+header_folder = get_option('includedir') / 'fencepost'
+meson.add_install_script('install_headers', header_folder)
+
+foreach name, package : packages
+  full_name = 'fencepost-' + name
+  parts = package.get('parts', [])
+  modules = package.get('modules', [])
+  flags = package.get('flags', [])
+
+  required = []
+  foreach part : parts
+    required += 'fencepost-' + part
+  endforeach
+  import('pkgconfig').generate(name: full_name, description: package['description'],
+    libraries: ['-L${libdir}', '-l' + full_name, '-pthread'], requires: required + modules,
+    extra_cflags: flags, subdirs: 'fencepost')
+
+  foreach file : ['config.cmake', 'config-version.cmake']
+    configure_file(input: file + '.in', output: full_name + '-' + file,
+      install_dir: get_option('libdir') / 'cmake' / full_name,
+      configuration: {
+        'name': name,
+        'version': meson.project_version(),
+        'parts': ' '.join(parts),
+        'modules': ' '.join(modules),
+        'flags': ';'.join(flags),
+        'libdir': get_option('prefix') / get_option('libdir'),
+        'includedir': get_option('prefix') / header_folder,
+      })
+  endforeach
+endforeach
+
+installable = [fencepost, client_installed, fencing_installed, minibroker_installed,
+  simulation_installed]
+alias_target('installable', installable)
