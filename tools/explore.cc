@@ -248,7 +248,8 @@ void add_explore(CLI::App& app, int& exit_code) {
   auto command = std::make_shared<ExploreCommand>();
   CLI::App* explore_app =
       app.add_subcommand("explore", "Run every schedule of a scenario, up to its bounds");
-  explore_app->add_option("files", command->files, "Scenario files (YAML)");
+  explore_app->add_option("files", command->files,
+                          "Scenario files (YAML), or names from `fencepost labs`");
   CLI::Option* out = explore_app->add_option(
       "--out", command->out, "Write the counterexample of one scenario file to this file");
   CLI::Option* random = explore_app->add_option(

@@ -94,6 +94,7 @@ wire_lib = static_library('wire', wire_sources, dependencies: wire_dependencies)
 wire = declare_dependency(link_with: wire_lib, dependencies: wire_dependencies)
 
 subdir('page')
+subdir('labs')
 
 torture_parts = declare_dependency(dependencies: [fencing_example],
   link_with: static_library('torture_parts', 'torture/claims.cc', 'torture/worker_process.cc',
@@ -165,5 +166,6 @@ tools_sources = files(
   'txn/summaries.cc',
   'torture/options.cc',
   'torture/simulated.cc',
+  'labs.cc',
 )
-tools_dependencies = [client, fencing_example, torture_parts, minibroker_server, conform, page, scenario, tables, wire, dependency('fmt'), dependency('CLI11')]
+tools_dependencies = [client, fencing_example, torture_parts, minibroker_server, conform, labs, page, scenario, tables, wire, dependency('fmt'), dependency('CLI11')]

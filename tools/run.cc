@@ -119,8 +119,9 @@ int run(const RunCommand& command) {
 
 void add_run(CLI::App& app, int& exit_code) {
   auto command = std::make_shared<RunCommand>();
-  CLI::App* run_app = app.add_subcommand("run", "Run scenario files");
-  run_app->add_option("files", command->files, "Scenario files (YAML)");
+  CLI::App* run_app = app.add_subcommand("run", "Run scenario files or built-in labs");
+  run_app->add_option("files", command->files,
+                      "Scenario files (YAML), or names from `fencepost labs`");
   command->cluster.add_to(*run_app);
   run_app->get_option("--bootstrap")
       ->description("Run against this cluster, HOST:PORT[,HOST:PORT], not the simulated one");
@@ -140,7 +141,8 @@ void add_run(CLI::App& app, int& exit_code) {
     if (command->shows_schema) {
       fmt::print("{}", scenario::scenario_schema());
     } else if (command->files.empty()) {
-      exit_code = refuse("fencepost run: name at least one scenario file");
+      exit_code =
+          refuse("fencepost run: name at least one scenario file, or a lab from `fencepost labs`");
     } else {
       exit_code = run(*command);
     }

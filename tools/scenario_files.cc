@@ -2,8 +2,8 @@
 
 #include "tools/complain.h"
 #include "tools/exit_code.h"
+#include "tools/labs/lookup.h"
 #include "tools/scenario/parser.h"
-#include "tools/wire/read_input.h"
 
 namespace fencepost::tools {
 
@@ -17,7 +17,7 @@ std::optional<std::vector<scenario::Scenario>> read_scenarios(const std::vector<
   std::vector<scenario::Scenario> scenarios;
   bool is_good = true;
   for (const std::string& file : files) {
-    const Result<std::string> text = wire::read_file(file);
+    const Result<std::string> text = read_file_or_built_in(file);
     if (!text) {
       refuse(text.error().text);
       is_good = false;
