@@ -1,0 +1,45 @@
+"""Packs a staged prefix as a wheel. The installed command is the program itself, with no Python."""
+
+import base64
+import hashlib
+import zipfile
+from pathlib import Path
+
+from project import SUMMARY, VERSION
+from staging import files_below
+
+NAME = f"fencepost-{VERSION}"
+METADATA = f"""\
+Metadata-Version: 2.2
+Name: fencepost
+Version: {VERSION}
+Summary: {SUMMARY}
+License: Apache-2.0
+"""
+
+
+def record_line(name: str, data: bytes) -> str:
+    digest = base64.urlsafe_b64encode(hashlib.sha256(data).digest()).decode().rstrip("=")
+    return f"{name},sha256={digest},{len(data)}\n"
+
+
+def write_wheel(prefix: Path, platform_tag: str, output: Path) -> Path:
+    tag = f"py3-none-{platform_tag}"
+    files = {}
+    for file in files_below(prefix):
+        name = f"scripts/{file.name}" if file.parts[0] == "bin" else f"data/{file}"
+        files[f"{NAME}.data/{name}"] = (prefix / file).read_bytes()
+    info = f"{NAME}.dist-info"
+    header = f"Wheel-Version: 1.0\nGenerator: fencepost\nRoot-Is-Purelib: false\nTag: {tag}\n"
+    files[f"{info}/METADATA"] = METADATA.encode()
+    files[f"{info}/WHEEL"] = header.encode()
+    record = "".join(record_line(name, data) for name, data in files.items())
+    files[f"{info}/RECORD"] = f"{record}{info}/RECORD,,\n".encode()
+
+    wheel = output / f"{NAME}-{tag}.whl"
+    with zipfile.ZipFile(wheel, "w") as archive:
+        for name, data in files.items():
+            entry = zipfile.ZipInfo(name)
+            entry.external_attr = (0o100755 if ".data/scripts/" in name else 0o100644) << 16
+            archive.writestr(entry, data, zipfile.ZIP_DEFLATED)
+    return wheel
