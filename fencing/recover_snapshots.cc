@@ -258,12 +258,21 @@ Task<Recovery> recover_snapshots(ClusterClient& cluster, TopicPartition partitio
     const std::int64_t before = recovery.position;
     const Instant asked = clock.now();
     Result<client::Fetched> fetched = co_await reader.poll();
+    const bool is_log_short =
+        fetched && fetched->error_code == ErrorCode::none && fetched->high_watermark < progress.end;
     take_answer(std::move(fetched), options, &progress);
     if (progress.is_over) continue;
     if (recovery.position > before) {
       progress.stall_deadline = clock.now() + options.stall_timeout;
       report(options, progress);
       continue;
+    }
+    // A log cut back to the position gives no Fetch error. A new leader's high watermark may only
+    // lag, which ListOffsets tells apart.
+    if (is_log_short) {
+      const Error reason = co_await diagnose(cluster, partition, progress.end, progress.problem);
+      progress.is_over = reason.kind == ErrorKind::truncated;
+      if (progress.is_over) progress.problem = reason;
     }
     // A broker that answers at once instead of waiting is not asked more often for it.
     co_await clock.sleep_until(asked + (progress.problem ? pause_after_error : options.fetch_wait));

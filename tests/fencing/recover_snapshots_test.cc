@@ -47,6 +47,7 @@ struct RecoveryWorld : client::World {
     topic.topic_id = Uuid{{7}};
     auto& partition = topic.partitions.emplace_back();
     partition.error_code = fetch_error;
+    partition.high_watermark = end;
     partition.last_stable_offset = stable;
     partition.aborted_transactions = aborted;
     for (const SharedBytes& bytes : batches) {
@@ -340,7 +341,9 @@ TEST_CASE("A log that ends below the target is reported as truncated", "[fencing
   RecoveryWorld world;
   write_behind_an_open_transaction(world);
   world.on_fetch = [&world] { world.end = 1; };
+  const Instant begin = world.clock.now();
   const Error error = world.recover().error();
+  CHECK(world.clock.now() - begin < std::chrono::seconds(2));
   CHECK(error.kind == ErrorKind::truncated);
   CHECK(error.text.find("the log ends at 1, below the target: it was truncated") !=
         std::string::npos);
