@@ -48,7 +48,7 @@ asio_options = ['-DASIO_STANDALONE', '-DASIO_SEPARATE_COMPILATION', '-DASIO_NO_D
   '-DASIO_DISABLE_STD_ALIGNED_ALLOC']
 asio = declare_dependency(compile_args: asio_options + (is_clang ? asio_coroutines : []),
   dependencies: [dependency('threads')])
-asio_lib = static_library('asio', 'client/asio.cc', dependencies: [asio],
+asio_lib = static_library('asio', 'client/network/asio.cc', dependencies: [asio],
   override_options: ['warning_level=0'])
 asio = declare_dependency(dependencies: [asio], link_with: asio_lib)
 

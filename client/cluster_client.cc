@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <asio/this_coro.hpp>
 
-#include "client/event.h"
-#include "client/explained.h"
+#include "client/network/event.h"
+#include "client/routing/explained.h"
 #include "protocol/base/check.h"
 #include "protocol/messages/find_coordinator.h"
 

@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "client/address.h"
-#include "client/connection.h"
+#include "client/network/address.h"
+#include "client/network/connection.h"
 #include "client/producer/buffer_pool.h"
 #include "protocol/base/uuid.h"
 #include "protocol/coordinator_type.h"

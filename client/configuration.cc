@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <limits>
 
-#include "client/properties.h"
 #include "client/settings/keys.h"
+#include "client/settings/properties.h"
 #include "client/settings/sasl_settings.h"
 #include "client/settings/text_file.h"
 #include "client/settings/tls_settings.h"

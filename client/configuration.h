@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "client/address.h"
-#include "client/connection.h"
+#include "client/network/address.h"
+#include "client/network/connection.h"
 #include "client/settings/settings.h"
 #include "client/tcp_transport.h"
 

@@ -6,8 +6,8 @@
 #include <asio/this_coro.hpp>
 #include <exception>
 
-#include "client/explained.h"
-#include "client/membership_state.h"
+#include "client/group/membership_state.h"
+#include "client/routing/explained.h"
 
 namespace fencepost::client {
 

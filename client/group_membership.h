@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "client/group_member.h"
+#include "client/group/group_member.h"
 
 namespace fencepost::client {
 

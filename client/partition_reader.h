@@ -7,8 +7,8 @@
 #include <optional>
 
 #include "client/cluster_client.h"
-#include "client/fetch_session.h"
-#include "client/reader.h"
+#include "client/consumer/fetch_session.h"
+#include "client/consumer/reader.h"
 
 namespace fencepost::client {
 

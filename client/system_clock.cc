@@ -5,7 +5,7 @@
 #include <asio/this_coro.hpp>
 #include <memory>
 
-#include "client/event.h"
+#include "client/network/event.h"
 
 namespace fencepost::client {
 

@@ -5,7 +5,7 @@
 #include <asio/awaitable.hpp>
 #include <chrono>
 
-#include "client/clock.h"
+#include "client/network/clock.h"
 
 namespace fencepost::client {
 

@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-#include "client/socks5.h"
+#include "client/network/socks5.h"
 
 namespace fencepost::client {
 

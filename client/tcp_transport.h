@@ -7,8 +7,8 @@
 #include <optional>
 #include <string>
 
-#include "client/address.h"
-#include "client/transport.h"
+#include "client/network/address.h"
+#include "client/network/transport.h"
 #include "protocol/base/time.h"
 #include "protocol/tls/session.h"
 

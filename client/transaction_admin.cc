@@ -5,8 +5,8 @@
 #include <map>
 
 #include "client/admin/markers.h"
-#include "client/explained.h"
-#include "client/retry.h"
+#include "client/routing/explained.h"
+#include "client/routing/retry.h"
 
 namespace fencepost::client {
 

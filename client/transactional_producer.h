@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "client/produce_pipeline.h"
+#include "client/producer/produce_pipeline.h"
 
 namespace fencepost::client {
 

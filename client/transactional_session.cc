@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "client/producer_outcome.h"
-#include "client/response_error.h"
+#include "client/producer/producer_outcome.h"
+#include "client/routing/response_error.h"
 
 namespace fencepost::client {
 

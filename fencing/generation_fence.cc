@@ -1,7 +1,7 @@
 // One verdict for the five ways in which a group refuses who is not, or not now, its member.
 #include "fencing/generation_fence.h"
 
-#include "client/response_error.h"
+#include "client/routing/response_error.h"
 
 namespace fencepost::fencing {
 

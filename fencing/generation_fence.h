@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "client/group_metadata.h"
+#include "client/group/group_metadata.h"
 #include "client/transactional_producer.h"
 #include "client/transactional_session.h"
 #include "protocol/error_code.h"

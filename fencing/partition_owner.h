@@ -6,8 +6,8 @@
 #include <memory>
 #include <string>
 
-#include "client/event.h"
-#include "client/group_member.h"
+#include "client/group/group_member.h"
+#include "client/network/event.h"
 #include "fencing/recover_snapshots.h"
 #include "fencing/safety_policy.h"
 #include "fencing/snapshot_writer.h"

@@ -6,8 +6,8 @@
 #include <optional>
 #include <utility>
 
-#include "client/explained.h"
 #include "client/partition_reader.h"
+#include "client/routing/explained.h"
 #include "client/transaction_admin.h"
 
 namespace fencepost::fencing {

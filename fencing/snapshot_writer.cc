@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "client/event.h"
+#include "client/network/event.h"
 
 namespace fencepost::fencing {
 

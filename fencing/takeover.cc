@@ -2,9 +2,9 @@
 
 #include <iostream>
 
-#include "client/explained.h"
-#include "client/reader.h"
-#include "client/retry.h"
+#include "client/consumer/reader.h"
+#include "client/routing/explained.h"
+#include "client/routing/retry.h"
 #include "fencing/topic_check.h"
 
 namespace fencepost::fencing {

@@ -1,6 +1,6 @@
 #include "fencing/topic_check.h"
 
-#include "client/explained.h"
+#include "client/routing/explained.h"
 #include "protocol/base/text.h"
 #include "protocol/messages/describe_configs.h"
 

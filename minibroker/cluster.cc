@@ -1,9 +1,9 @@
 #include "minibroker/cluster.h"
 
+#include "minibroker/broker/internal_topics.h"
+#include "minibroker/controller/topic_name.h"
 #include "minibroker/disk/cluster_files.h"
-#include "minibroker/internal_topics.h"
-#include "minibroker/topic_name.h"
-#include "minibroker/world.h"
+#include "minibroker/sim/world.h"
 
 namespace fencepost::minibroker {
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "minibroker/controller.h"
+#include "minibroker/controller/controller.h"
 #include "minibroker/events.h"
 #include "minibroker/log/storage.h"
 #include "minibroker/security/identity.h"

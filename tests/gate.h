@@ -5,7 +5,7 @@
 
 #include <memory>
 
-#include "client/transport.h"
+#include "client/network/transport.h"
 #include "protocol/api.h"
 
 namespace fencepost::tests {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "client/admin/coordinator_log.h"
+#include "client/admin/hanging_transactions.h"
 #include "client/admin/open_records.h"
-#include "client/hanging_transactions.h"
 
 namespace fencepost::client {
 

@@ -6,9 +6,9 @@
 
 #include "client/admin/log_scan.h"
 #include "client/admin/partitions.h"
-#include "client/explained.h"
-#include "client/group_member.h"
-#include "client/retry.h"
+#include "client/group/group_member.h"
+#include "client/routing/explained.h"
+#include "client/routing/retry.h"
 #include "protocol/codec.h"
 #include "protocol/coordinator_partition.h"
 #include "protocol/messages/offset_fetch.h"

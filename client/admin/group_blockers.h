@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "client/hanging_transactions.h"
+#include "client/admin/hanging_transactions.h"
 
 namespace fencepost::client {
 

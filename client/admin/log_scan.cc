@@ -3,9 +3,9 @@
 #include <optional>
 #include <utility>
 
-#include "client/explained.h"
-#include "client/reader.h"
-#include "client/retry.h"
+#include "client/consumer/reader.h"
+#include "client/routing/explained.h"
+#include "client/routing/retry.h"
 #include "protocol/messages/fetch.h"
 
 namespace fencepost::client {

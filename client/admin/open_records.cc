@@ -5,7 +5,7 @@
 
 #include "client/admin/log_scan.h"
 #include "client/admin/partitions.h"
-#include "client/reader.h"
+#include "client/consumer/reader.h"
 
 namespace fencepost::client {
 

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "client/hanging_transactions.h"
+#include "client/admin/hanging_transactions.h"
 
 namespace fencepost::client {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "client/explained.h"
+#include "client/routing/explained.h"
 
 namespace fencepost::client {
 

@@ -1,7 +1,7 @@
 // Authenticates a new connection, with the current token if the options have a token source.
 #pragma once
 
-#include "client/connection.h"
+#include "client/network/connection.h"
 
 namespace fencepost::client {
 

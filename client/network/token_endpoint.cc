@@ -9,7 +9,7 @@
 #include <mutex>
 #include <nlohmann/json.hpp>
 
-#include "client/address.h"
+#include "client/network/address.h"
 #include "client/settings/text_file.h"
 #include "protocol/base/text.h"
 #include "protocol/tls/context.h"

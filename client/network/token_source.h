@@ -10,9 +10,9 @@
 #include <stop_token>
 #include <string>
 
-#include "client/clock.h"
 #include "client/network/bearer_token.h"
-#include "client/transport.h"
+#include "client/network/clock.h"
+#include "client/network/transport.h"
 
 namespace fencepost::client {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "client/address.h"
+#include "client/network/address.h"
 #include "client/settings/ignored_keys.h"
 #include "client/settings/text_file.h"
 #include "protocol/base/nearest.h"

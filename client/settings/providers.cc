@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <vector>
 
-#include "client/properties.h"
+#include "client/settings/properties.h"
 #include "client/settings/text_file.h"
 #include "protocol/base/text.h"
 

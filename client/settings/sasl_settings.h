@@ -1,7 +1,7 @@
 // The sasl.* settings of Java's client and of librdkafka.
 #pragma once
 
-#include "client/sasl.h"
+#include "client/network/sasl.h"
 #include "client/settings/settings.h"
 
 namespace fencepost::client {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <exception>
 
-#include "client/explained.h"
+#include "client/routing/explained.h"
 #include "fencing/takeover.h"
 #include "fencing/topic_check.h"
 #include "protocol/base/terminal_text.h"

@@ -1,5 +1,5 @@
 // The plain design: the same steps without a transaction around them.
-#include "client/response_error.h"
+#include "client/routing/response_error.h"
 #include "fencing/processor/state_store.h"
 #include "fencing/takeover.h"
 #include "protocol/messages/offset_commit.h"

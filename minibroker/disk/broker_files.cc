@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <optional>
 
-#include "minibroker/internal_topics.h"
+#include "minibroker/broker/internal_topics.h"
+#include "minibroker/config/topic_configuration.h"
 #include "minibroker/log/log_recovery.h"
-#include "minibroker/topic_configuration.h"
 #include "protocol/base/text.h"
 
 namespace fencepost::minibroker {

@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
+#include "minibroker/broker/replicas.h"
+#include "minibroker/disk/survivors.h"
 #include "minibroker/log/checkpoints.h"
 #include "minibroker/log/log_files.h"
 #include "minibroker/log/storage.h"
-#include "minibroker/replicas.h"
-#include "minibroker/survivors.h"
 
 namespace fencepost::minibroker {
 

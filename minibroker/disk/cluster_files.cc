@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "minibroker/broker/internal_topics.h"
 #include "minibroker/disk/meta_properties.h"
-#include "minibroker/internal_topics.h"
-#include "minibroker/world.h"
+#include "minibroker/sim/world.h"
 
 namespace fencepost::minibroker {
 

@@ -10,8 +10,8 @@
 
 #include "minibroker/disk/broker_files.h"
 #include "minibroker/disk/metadata_log.h"
+#include "minibroker/disk/survivors.h"
 #include "minibroker/settings.h"
-#include "minibroker/survivors.h"
 
 namespace fencepost::minibroker {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "minibroker/metadata_image.h"
+#include "minibroker/controller/metadata_image.h"
 #include "protocol/base/result.h"
 
 namespace fencepost::minibroker {

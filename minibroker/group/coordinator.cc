@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "minibroker/group/consumer_answer.h"
+#include "minibroker/broker/internal_topics.h"
+#include "minibroker/broker/log_errors.h"
+#include "minibroker/group/consumer/consumer_answer.h"
 #include "minibroker/group/group_log.h"
 #include "minibroker/group/replay.h"
-#include "minibroker/internal_topics.h"
-#include "minibroker/log_errors.h"
 
 namespace fencepost::minibroker {
 

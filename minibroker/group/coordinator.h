@@ -35,10 +35,10 @@
 #include <utility>
 #include <vector>
 
-#include "minibroker/effects.h"
+#include "minibroker/broker/effects.h"
 #include "minibroker/era.h"
 #include "minibroker/events.h"
-#include "minibroker/group/consumer_step.h"
+#include "minibroker/group/consumer/consumer_step.h"
 #include "minibroker/group/settings.h"
 #include "minibroker/group/shard.h"
 #include "minibroker/security/authorizer.h"

@@ -3,10 +3,10 @@
 // one.
 #include <set>
 
+#include "minibroker/broker/log_errors.h"
 #include "minibroker/group/coordinator.h"
 #include "minibroker/group/group_log.h"
 #include "minibroker/group/replay.h"
-#include "minibroker/log_errors.h"
 
 namespace fencepost::minibroker {
 

@@ -2,7 +2,7 @@
 // the time for an answer.
 #include <algorithm>
 
-#include "minibroker/group/consumer_answer.h"
+#include "minibroker/group/consumer/consumer_answer.h"
 #include "minibroker/group/coordinator.h"
 #include "minibroker/group/group_log.h"
 

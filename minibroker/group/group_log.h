@@ -7,8 +7,8 @@
 #include <string>
 #include <variant>
 
-#include "minibroker/group/classic_group.h"
-#include "minibroker/group/offsets.h"
+#include "minibroker/group/classic/classic_group.h"
+#include "minibroker/group/offsets/offsets.h"
 #include "protocol/records/group_log.h"
 #include "protocol/records/record_batch.h"
 

@@ -2,9 +2,9 @@
 // consumer groups, offsets, and the offsets of transactions that are still open.
 #pragma once
 
-#include "minibroker/effects.h"
+#include "minibroker/broker/effects.h"
 #include "minibroker/era.h"
-#include "minibroker/group/consumer_records.h"
+#include "minibroker/group/consumer/consumer_records.h"
 #include "minibroker/group/group_log.h"
 #include "minibroker/group/shard.h"
 

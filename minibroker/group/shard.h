@@ -12,10 +12,10 @@
 #include <variant>
 #include <vector>
 
-#include "minibroker/effects.h"
-#include "minibroker/group/classic_group.h"
-#include "minibroker/group/consumer_group.h"
-#include "minibroker/group/offsets.h"
+#include "minibroker/broker/effects.h"
+#include "minibroker/group/classic/classic_group.h"
+#include "minibroker/group/consumer/consumer_group.h"
+#include "minibroker/group/offsets/offsets.h"
 #include "minibroker/group/topic_directory.h"
 #include "minibroker/security/identity.h"
 #include "protocol/base/uuid.h"

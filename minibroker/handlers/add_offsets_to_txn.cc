@@ -1,7 +1,7 @@
 // AddOffsetsToTxn: adds the group's partition of __consumer_offsets to the transaction. The group
 // itself is not looked at.
-#include "minibroker/error_answers.h"
 #include "minibroker/handlers/authorization.h"
+#include "minibroker/handlers/error_answers.h"
 #include "minibroker/handlers/handlers.h"
 
 namespace fencepost::minibroker::handlers {

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <set>
 
+#include "minibroker/config/topic_configuration.h"
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/config_resources.h"
 #include "minibroker/handlers/handlers.h"
-#include "minibroker/topic_configuration.h"
 #include "protocol/base/text.h"
 
 namespace fencepost::minibroker::handlers {

@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "minibroker/broker.h"
+#include "minibroker/broker/broker.h"
 
 namespace fencepost::minibroker::handlers {
 

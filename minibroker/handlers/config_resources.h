@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "minibroker/described_config.h"
+#include "minibroker/config/described_config.h"
 #include "protocol/error_code.h"
 
 namespace fencepost::minibroker::handlers {

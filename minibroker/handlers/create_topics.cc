@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <set>
 
-#include "minibroker/described_config.h"
+#include "minibroker/broker/internal_topics.h"
+#include "minibroker/config/described_config.h"
+#include "minibroker/config/topic_configuration.h"
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/handlers.h"
 #include "minibroker/handlers/throttling.h"
-#include "minibroker/internal_topics.h"
-#include "minibroker/topic_configuration.h"
 
 namespace fencepost::minibroker::handlers {
 

@@ -5,7 +5,7 @@
 
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/handlers.h"
-#include "minibroker/partition_map.h"
+#include "minibroker/handlers/partition_map.h"
 
 namespace fencepost::minibroker::handlers {
 

@@ -2,10 +2,10 @@
 // broker's logger.
 #include <algorithm>
 
-#include "minibroker/described_config.h"
-#include "minibroker/error_answers.h"
+#include "minibroker/config/described_config.h"
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/config_resources.h"
+#include "minibroker/handlers/error_answers.h"
 #include "minibroker/handlers/handlers.h"
 #include "protocol/base/text.h"
 

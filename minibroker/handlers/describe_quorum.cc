@@ -1,7 +1,7 @@
 // DescribeQuorum: the controller is the only voter, every broker follows it at once.
+#include "minibroker/broker/internal_topics.h"
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/handlers.h"
-#include "minibroker/internal_topics.h"
 
 namespace fencepost::minibroker::handlers {
 

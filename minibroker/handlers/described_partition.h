@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "minibroker/controller_view.h"
+#include "minibroker/broker/controller_view.h"
 #include "protocol/error_code.h"
 
 namespace fencepost::minibroker::handlers {

@@ -1,7 +1,7 @@
 // FindCoordinator: the leader of the internal partition that a group or transactional.id belongs
 // to. The internal topic is created by the first question.
-#include "minibroker/error_answers.h"
 #include "minibroker/handlers/authorization.h"
+#include "minibroker/handlers/error_answers.h"
 #include "minibroker/handlers/handlers.h"
 #include "protocol/coordinator_type.h"
 

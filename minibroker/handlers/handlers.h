@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "minibroker/broker.h"
+#include "minibroker/broker/broker.h"
 #include "protocol/messages/alter_client_quotas.h"
 #include "protocol/messages/alter_configs.h"
 #include "protocol/messages/alter_partition_reassignments.h"

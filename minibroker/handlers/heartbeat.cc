@@ -1,6 +1,6 @@
 // Heartbeat: the coordinator decides, see group/heartbeat.cc.
-#include "minibroker/error_answers.h"
 #include "minibroker/handlers/authorization.h"
+#include "minibroker/handlers/error_answers.h"
 #include "minibroker/handlers/handlers.h"
 
 namespace fencepost::minibroker::handlers {

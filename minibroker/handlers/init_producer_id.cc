@@ -1,6 +1,6 @@
 // InitProducerId: the coordinator decides, see transaction/init_producer_id.cc.
-#include "minibroker/error_answers.h"
 #include "minibroker/handlers/authorization.h"
+#include "minibroker/handlers/error_answers.h"
 #include "minibroker/handlers/handlers.h"
 
 namespace fencepost::minibroker::handlers {

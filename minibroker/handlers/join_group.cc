@@ -1,6 +1,6 @@
 // JoinGroup: the coordinator decides, see group/join.cc.
-#include "minibroker/error_answers.h"
 #include "minibroker/handlers/authorization.h"
+#include "minibroker/handlers/error_answers.h"
 #include "minibroker/handlers/handlers.h"
 
 namespace fencepost::minibroker::handlers {

@@ -1,7 +1,7 @@
 // DescribeLogDirs and AlterReplicaLogDirs: a broker has one place for all its partitions.
 #include <algorithm>
 
-#include "minibroker/described_config.h"
+#include "minibroker/config/described_config.h"
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/handlers.h"
 

@@ -1,7 +1,7 @@
 // Small checks that several partition APIs share.
 #pragma once
 
-#include "minibroker/broker.h"
+#include "minibroker/broker/broker.h"
 #include "protocol/error_code.h"
 
 namespace fencepost::minibroker::handlers {

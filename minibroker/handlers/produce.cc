@@ -4,10 +4,10 @@
 
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/handlers.h"
+#include "minibroker/handlers/partition_map.h"
 #include "minibroker/handlers/throttling.h"
 #include "minibroker/handlers/verification.h"
 #include "minibroker/log/batch_validation.h"
-#include "minibroker/partition_map.h"
 #include "protocol/messages/add_partitions_to_txn.h"
 
 namespace fencepost::minibroker::handlers {

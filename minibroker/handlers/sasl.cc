@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "minibroker/error_answers.h"
+#include "minibroker/handlers/error_answers.h"
 #include "minibroker/handlers/handlers.h"
 #include "protocol/frames.h"
 

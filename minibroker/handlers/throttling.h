@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "minibroker/broker.h"
+#include "minibroker/broker/broker.h"
 
 namespace fencepost::minibroker::handlers {
 

@@ -4,7 +4,7 @@
 
 #include <map>
 
-#include "minibroker/broker.h"
+#include "minibroker/broker/broker.h"
 #include "minibroker/era.h"
 #include "minibroker/log/partition_log.h"
 #include "protocol/base/bytes.h"

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <map>
 
-#include "minibroker/effects.h"
+#include "minibroker/broker/effects.h"
 #include "protocol/base/digest.h"
 #include "protocol/base/time.h"
 

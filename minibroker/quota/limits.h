@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "minibroker/metadata_image.h"
+#include "minibroker/controller/metadata_image.h"
 
 namespace fencepost::minibroker::quota {
 

@@ -1,7 +1,7 @@
 #include "minibroker/server/file_role.h"
 
+#include "minibroker/broker/internal_topics.h"
 #include "minibroker/disk/meta_properties.h"
-#include "minibroker/internal_topics.h"
 #include "minibroker/log/checkpoints.h"
 
 namespace fencepost::minibroker::server {

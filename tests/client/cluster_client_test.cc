@@ -1,7 +1,7 @@
 // Routing: which broker is asked, and what is remembered of the answer.
 #include "client/cluster_client.h"
 
-#include "client/reader.h"
+#include "client/consumer/reader.h"
 #include "protocol/messages/end_txn.h"
 #include "protocol/messages/fetch.h"
 #include "protocol/messages/find_coordinator.h"

@@ -1,5 +1,5 @@
 // One connection: versions, pipelining, and what is known when an answer does not come.
-#include "client/connection.h"
+#include "client/network/connection.h"
 
 #include "protocol/messages/api_versions.h"
 #include "protocol/messages/end_txn.h"

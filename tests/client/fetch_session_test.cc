@@ -1,5 +1,5 @@
 // What a session's requests name, and what the answers make of it.
-#include "client/fetch_session.h"
+#include "client/consumer/fetch_session.h"
 
 #include "tests/catch.h"
 

@@ -1,7 +1,7 @@
 // A member of a classic group: joining, the leader's assignment, and the offsets.
-#include "client/group_member.h"
+#include "client/group/group_member.h"
 
-#include "client/response_error.h"
+#include "client/routing/response_error.h"
 #include "tests/catch.h"
 #include "tests/client/world.h"
 

@@ -4,7 +4,7 @@
 
 #include <stdexcept>
 
-#include "client/sticky_assignor.h"
+#include "client/group/sticky_assignor.h"
 #include "protocol/messages/consumer_group_heartbeat.h"
 #include "protocol/messages/create_partitions.h"
 #include "protocol/messages/create_topics.h"

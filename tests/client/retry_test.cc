@@ -1,7 +1,7 @@
 // Which answers are worth another attempt, and how long it waits.
-#include "client/retry.h"
+#include "client/routing/retry.h"
 
-#include "client/explained.h"
+#include "client/routing/explained.h"
 
 #include "protocol/messages/end_txn.h"
 #include "tests/catch.h"

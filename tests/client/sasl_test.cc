@@ -1,5 +1,5 @@
 // The client's side of SASL against the broker's side.
-#include "client/sasl.h"
+#include "client/network/sasl.h"
 
 #include "minibroker/security/sasl_exchange.h"
 

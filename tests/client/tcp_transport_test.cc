@@ -15,7 +15,7 @@
 #include <functional>
 #include <optional>
 
-#include "client/connection.h"
+#include "client/network/connection.h"
 #include "client/system_clock.h"
 #include "tests/catch.h"
 #include "tests/client/world.h"

@@ -6,8 +6,8 @@
 #include <asio/detached.hpp>
 #include <asio/io_context.hpp>
 
-#include "client/manual_clock.h"
-#include "client/sasl.h"
+#include "client/network/manual_clock.h"
+#include "client/network/sasl.h"
 
 #include "tests/catch.h"
 

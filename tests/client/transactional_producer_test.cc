@@ -2,7 +2,7 @@
 // whatever is lost on the way, and each refusal becomes the right outcome.
 #include "client/transactional_producer.h"
 
-#include "client/response_error.h"
+#include "client/routing/response_error.h"
 #include "tests/simulated_cluster.h"
 
 #include "tests/catch.h"

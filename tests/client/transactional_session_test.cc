@@ -2,7 +2,7 @@
 // versions belong to which transaction version.
 #include "client/transactional_session.h"
 
-#include "client/response_error.h"
+#include "client/routing/response_error.h"
 #include "tests/catch.h"
 #include "tests/client/world.h"
 

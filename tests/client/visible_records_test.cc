@@ -1,5 +1,5 @@
 // The aborted list against the batches: what read_committed shows.
-#include "client/visible_records.h"
+#include "client/consumer/visible_records.h"
 
 #include "tests/catch.h"
 

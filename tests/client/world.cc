@@ -3,7 +3,7 @@
 
 #include <asio/this_coro.hpp>
 
-#include "client/event.h"
+#include "client/network/event.h"
 #include "protocol/frames.h"
 #include "protocol/messages/api_versions.h"
 #include "protocol/messages/find_coordinator.h"

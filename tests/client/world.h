@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "client/cluster_client.h"
-#include "client/manual_clock.h"
-#include "client/transport.h"
+#include "client/network/manual_clock.h"
+#include "client/network/transport.h"
 #include "protocol/api.h"
 #include "protocol/messages/headers.h"
 

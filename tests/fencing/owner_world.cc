@@ -1,6 +1,6 @@
 #include "tests/fencing/owner_world.h"
 
-#include "client/retry.h"
+#include "client/routing/retry.h"
 
 namespace fencepost::tests {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "client/group_member.h"
+#include "client/group/group_member.h"
 #include "fencing/partition_owner.h"
 #include "tests/gate.h"
 #include "tests/simulated_cluster.h"

@@ -1,7 +1,7 @@
 // What the administration APIs change, and what they refuse.
 #include <algorithm>
 
-#include "minibroker/configuration.h"
+#include "minibroker/config/configuration.h"
 #include "protocol/messages/alter_configs.h"
 #include "protocol/messages/api_versions.h"
 #include "protocol/messages/create_partitions.h"

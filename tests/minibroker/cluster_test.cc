@@ -1,7 +1,7 @@
 // A transaction through a whole cluster: coordinator, partition leaders, markers and readers, with
 // one broker and with three.
 #include "minibroker/cluster.h"
-#include "minibroker/error_answers.h"
+#include "minibroker/handlers/error_answers.h"
 
 #include "protocol/messages/add_partitions_to_txn.h"
 #include "protocol/messages/api_versions.h"

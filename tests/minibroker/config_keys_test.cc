@@ -1,5 +1,5 @@
 // The tables of Kafka's configuration keys, and which values they take.
-#include "minibroker/config_keys.h"
+#include "minibroker/config/config_keys.h"
 
 #include <algorithm>
 

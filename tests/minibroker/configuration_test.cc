@@ -1,12 +1,12 @@
 // Kafka's broker configuration keys, as a person types them.
-#include "minibroker/configuration.h"
-#include "minibroker/internal_topics.h"
+#include "minibroker/config/configuration.h"
+#include "minibroker/broker/internal_topics.h"
 
 #include <algorithm>
 #include <array>
 
-#include "minibroker/config_keys.h"
-#include "minibroker/controller.h"
+#include "minibroker/config/config_keys.h"
+#include "minibroker/controller/controller.h"
 
 #include "tests/catch.h"
 

@@ -1,7 +1,7 @@
 // What befalls the nodes of a cluster: crashes, restarts, pauses, cut links, elections, and the
 // crashes of coordinators between one record and the next.
 #include "minibroker/cluster.h"
-#include "minibroker/configuration.h"
+#include "minibroker/config/configuration.h"
 #include "protocol/messages/delete_records.h"
 #include "protocol/messages/describe_producers.h"
 #include "protocol/messages/end_txn.h"

@@ -2,7 +2,7 @@
 // that is down changes.
 #include <algorithm>
 
-#include "minibroker/configuration.h"
+#include "minibroker/config/configuration.h"
 #include "protocol/messages/create_partitions.h"
 #include "protocol/messages/create_topics.h"
 #include "protocol/messages/delete_topics.h"

@@ -11,9 +11,9 @@
 #include <memory>
 
 #include "tools/bench/measurements.h"
-#include "tools/exit_code.h"
-#include "tools/table.h"
-#include "tools/topics.h"
+#include "tools/commands/exit_code.h"
+#include "tools/commands/table.h"
+#include "tools/commands/topics.h"
 
 namespace fencepost::tools {
 

@@ -1,8 +1,8 @@
 // What has to be known of a side before programs are played to it.
 #include <optional>
 
-#include "client/response_error.h"
-#include "client/retry.h"
+#include "client/routing/response_error.h"
+#include "client/routing/retry.h"
 #include "protocol/messages/api_versions.h"
 #include "protocol/messages/describe_configs.h"
 #include "protocol/messages/heartbeat.h"

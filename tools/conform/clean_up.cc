@@ -4,7 +4,7 @@
 #include <optional>
 #include <vector>
 
-#include "client/explained.h"
+#include "client/routing/explained.h"
 #include "protocol/messages/delete_topics.h"
 
 namespace fencepost::conform {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 
-#include "minibroker/configuration.h"
+#include "minibroker/config/configuration.h"
 #include "protocol/messages/describe_configs.h"
 
 namespace fencepost::conform {

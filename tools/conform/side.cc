@@ -3,7 +3,7 @@
 #include <asio/co_spawn.hpp>
 #include <asio/detached.hpp>
 
-#include "tools/scenario/world.h"
+#include "tools/scenario/run/world.h"
 
 namespace fencepost::conform {
 

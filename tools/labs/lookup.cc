@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "protocol/base/nearest.h"
-#include "tools/complain.h"
+#include "tools/commands/complain.h"
 #include "tools/wire/read_input.h"
 
 namespace fencepost::tools {

@@ -23,6 +23,9 @@ packages = {
   },
 }
 
+run_command('forward_headers', files('moved_headers.tsv'), meson.project_source_root(),
+  meson.project_build_root(), check: true)
+
 header_folder = get_option('includedir') / 'fencepost'
 meson.add_install_script('install_headers', header_folder)
 

@@ -8,9 +8,9 @@
 #include <algorithm>
 
 #include "protocol/messages/create_topics.h"
-#include "tools/scenario/cluster_steps.h"
-#include "tools/scenario/stage.h"
-#include "tools/scenario/state_lines.h"
+#include "tools/scenario/report/state_lines.h"
+#include "tools/scenario/run/stage.h"
+#include "tools/scenario/verbs/cluster_steps.h"
 
 namespace fencepost::scenario {
 

@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "client/address.h"
-#include "client/connection.h"
+#include "client/network/address.h"
+#include "client/network/connection.h"
 #include "client/tcp_transport.h"
-#include "tools/scenario/report.h"
+#include "tools/scenario/report/report.h"
 #include "tools/scenario/scenario.h"
 
 namespace fencepost::scenario {

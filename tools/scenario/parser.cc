@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "protocol/base/text.h"
-#include "tools/scenario/parser_parts.h"
-#include "tools/scenario/values.h"
-#include "tools/scenario/words.h"
+#include "tools/scenario/parse/parser_parts.h"
+#include "tools/scenario/parse/values.h"
+#include "tools/scenario/parse/words.h"
 
 namespace fencepost::scenario {
 

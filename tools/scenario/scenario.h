@@ -14,8 +14,8 @@
 #include "minibroker/sim/cut_points.h"
 #include "protocol/base/time.h"
 #include "protocol/topic_partition.h"
-#include "tools/scenario/document.h"
-#include "tools/scenario/verbs.h"
+#include "tools/scenario/parse/document.h"
+#include "tools/scenario/verbs/verbs.h"
 
 namespace fencepost::scenario {
 

@@ -10,7 +10,7 @@
 #include <memory>
 #include <string>
 
-#include "tools/scenario/world.h"
+#include "tools/scenario/run/world.h"
 #include "tools/simulation/findings.h"
 #include "tools/simulation/plan.h"
 

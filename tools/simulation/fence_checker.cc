@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "client/range_assignor.h"
-#include "client/response_error.h"
+#include "client/group/range_assignor.h"
+#include "client/routing/response_error.h"
 #include "protocol/messages/consumer_group_heartbeat.h"
 #include "protocol/messages/end_txn.h"
 #include "protocol/messages/sync_group.h"

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "fencing/processor/settings.h"
-#include "tools/scenario/world.h"
+#include "tools/scenario/run/world.h"
 
 namespace fencepost::simulation {
 

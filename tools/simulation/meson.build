@@ -1,7 +1,7 @@
 # Deterministic simulation of real Processors. The scenario engine shares its world.
 simulation_dependencies = [fencing, minibroker, dependency('fmt')]
 simulation_lib = static_library('simulation', files(
-  '../scenario/simulated_world.cc',
+  '../scenario/run/simulated_world.cc',
   'fault_injector.cc',
   'fence_checker.cc',
   'fleet.cc',

@@ -5,7 +5,7 @@
 #include <array>
 
 #include "fencing/processor/settings.h"
-#include "minibroker/internal_topics.h"
+#include "minibroker/broker/internal_topics.h"
 #include "minibroker/sim/cut_points.h"
 
 namespace fencepost::simulation {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/cluster_command.h"
+#include "tools/commands/cluster_command.h"
 #include "tools/torture/simulated.h"
 #include "tools/torture/topics.h"
 

@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "client/event.h"
+#include "client/network/event.h"
 #include "protocol/base/bytes.h"
 
 namespace fencepost::tools {

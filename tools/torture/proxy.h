@@ -5,7 +5,7 @@
 #include <asio/any_io_executor.hpp>
 #include <memory>
 
-#include "client/address.h"
+#include "client/network/address.h"
 #include "protocol/base/result.h"
 
 namespace fencepost::tools {

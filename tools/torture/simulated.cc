@@ -6,9 +6,9 @@
 #include <csignal>
 
 #include "protocol/base/text.h"
-#include "tools/cluster_command.h"
-#include "tools/complain.h"
-#include "tools/exit_code.h"
+#include "tools/commands/cluster_command.h"
+#include "tools/commands/complain.h"
+#include "tools/commands/exit_code.h"
 #include "tools/simulation/simulation.h"
 
 namespace fencepost::tools {

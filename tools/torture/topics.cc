@@ -1,7 +1,7 @@
 #include "tools/torture/topics.h"
 
-#include "client/explained.h"
 #include "client/partition_reader.h"
+#include "client/routing/explained.h"
 #include "fencing/partition_owner.h"
 
 namespace fencepost::tools {

@@ -4,8 +4,8 @@
 #include <set>
 #include <string>
 
-#include "tools/cluster_command.h"
-#include "tools/table.h"
+#include "tools/commands/cluster_command.h"
+#include "tools/commands/table.h"
 
 namespace fencepost::tools::txn {
 

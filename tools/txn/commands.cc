@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "client/admin/partitions.h"
-#include "client/explained.h"
-#include "tools/topics.h"
+#include "client/routing/explained.h"
+#include "tools/commands/topics.h"
 #include "tools/txn/running.h"
 #include "tools/txn/summaries.h"
 #include "tools/txn/tables.h"

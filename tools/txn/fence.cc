@@ -6,10 +6,10 @@
 #include <chrono>
 
 #include "client/admin/open_transaction.h"
-#include "client/explained.h"
-#include "client/retry.h"
+#include "client/routing/explained.h"
+#include "client/routing/retry.h"
 #include "client/transactional_session.h"
-#include "tools/complain.h"
+#include "tools/commands/complain.h"
 #include "tools/txn/running.h"
 #include "tools/txn/summaries.h"
 #include "tools/txn/tables.h"

@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "client/hanging_transactions.h"
+#include "client/admin/hanging_transactions.h"
 
 namespace fencepost::tools::txn {
 

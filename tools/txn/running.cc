@@ -6,7 +6,7 @@
 #include <cstdio>
 
 #include "protocol/base/text.h"
-#include "tools/scenario/values.h"
+#include "tools/scenario/parse/values.h"
 
 namespace fencepost::tools::txn {
 

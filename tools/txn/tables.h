@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "client/admin/decision.h"
-#include "client/hanging_transactions.h"
+#include "client/admin/hanging_transactions.h"
 #include "client/transaction_admin.h"
-#include "tools/table.h"
+#include "tools/commands/table.h"
 
 namespace fencepost::tools {
 

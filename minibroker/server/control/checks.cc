@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-#include "minibroker/error_answers.h"
+#include "minibroker/handlers/error_answers.h"
 
 namespace fencepost::minibroker::server {
 

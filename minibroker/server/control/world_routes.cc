@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "minibroker/election_words.h"
+#include "minibroker/controller/election_words.h"
 #include "minibroker/server/control/checks.h"
 #include "minibroker/server/control/routes.h"
 #include "minibroker/sim/cut_points.h"

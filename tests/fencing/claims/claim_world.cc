@@ -7,8 +7,8 @@
 #include <iterator>
 #include <sstream>
 
-#include "client/reader.h"
-#include "client/retry.h"
+#include "client/consumer/reader.h"
+#include "client/routing/retry.h"
 #include "protocol/messages/create_topics.h"
 #include "tests/effort.h"
 

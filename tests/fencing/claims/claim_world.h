@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "client/reader.h"
+#include "client/consumer/reader.h"
 #include "fencing/partition_owner.h"
 #include "tests/fencing/owner_world.h"
 #include "tests/fencing/recovery_text.h"

@@ -2,7 +2,7 @@
 // the way, or that the log was truncated.
 #include <regex>
 
-#include "client/hanging_transactions.h"
+#include "client/admin/hanging_transactions.h"
 #include "protocol/messages/delete_topics.h"
 #include "tests/fencing/claims/claim_world.h"
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "minibroker/configuration.h"
+#include "minibroker/config/configuration.h"
 #include "protocol/messages/alter_client_quotas.h"
 #include "protocol/messages/alter_user_scram_credentials.h"
 #include "protocol/messages/create_acls.h"

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "minibroker/configuration.h"
+#include "minibroker/config/configuration.h"
 #include "minibroker/disk/metadata_log.h"
 #include "minibroker/log/log_files.h"
 #include "protocol/records/metadata_log.h"

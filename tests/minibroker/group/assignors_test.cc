@@ -1,6 +1,6 @@
-#include "minibroker/group/assignors/assignor.h"
+#include "minibroker/group/consumer/assignors/assignor.h"
 
-#include "minibroker/group/assignors/java_order.h"
+#include "minibroker/group/consumer/assignors/java_order.h"
 #include "tests/minibroker/group/consumer_fixture.h"
 
 #include "tests/catch.h"

@@ -1,6 +1,6 @@
 // What consumer groups leave in the log, and what comes back from it.
-#include "minibroker/group/consumer_records.h"
-#include "minibroker/group/metadata_hash.h"
+#include "minibroker/group/consumer/consumer_records.h"
+#include "minibroker/group/consumer/metadata_hash.h"
 #include "tests/minibroker/group/consumer_fixture.h"
 
 #include "tests/catch.h"

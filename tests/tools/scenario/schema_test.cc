@@ -1,5 +1,5 @@
 // The JSON Schema for editors and the reference for people follow the verb table.
-#include "tools/scenario/schema.h"
+#include "tools/scenario/parse/schema.h"
 
 #include <nlohmann/json.hpp>
 
@@ -7,7 +7,7 @@
 #include <sstream>
 
 #include "tools/scenario/parser.h"
-#include "tools/scenario/verbs.h"
+#include "tools/scenario/verbs/verbs.h"
 
 #include "tests/catch.h"
 

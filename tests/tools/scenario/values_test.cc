@@ -1,5 +1,5 @@
 // Scalars of scenario files.
-#include "tools/scenario/values.h"
+#include "tools/scenario/parse/values.h"
 
 #include "tests/catch.h"
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "protocol/base/text.h"
-#include "tools/scenario/values.h"
+#include "tools/scenario/parse/values.h"
 
 namespace fencepost::scenario {
 

@@ -1,0 +1,75 @@
+#include "client/routing/explained.h"
+
+#include <string_view>
+
+namespace fencepost::client {
+
+namespace {
+
+using protocol::ErrorCode;
+
+// Empty when the name says it all.
+std::string_view explanation(ErrorCode code) {
+  switch (code) {
+    case ErrorCode::topic_authorization_failed:
+      return "the user lacks an ACL for the topic";
+    case ErrorCode::group_authorization_failed:
+      return "the user lacks an ACL for the group";
+    case ErrorCode::transactional_id_authorization_failed:
+      return "the user lacks an ACL for the transactional.id";
+    case ErrorCode::cluster_authorization_failed:
+      return "the user lacks an ACL for the cluster";
+    case ErrorCode::unknown_topic_or_partition:
+    case ErrorCode::unknown_topic_id:
+      return "there is no such topic or partition";
+    case ErrorCode::invalid_replication_factor:
+      return "there are too few brokers";
+    case ErrorCode::invalid_transaction_timeout:
+      return "the timeout is above the brokers' transaction.max.timeout.ms";
+    case ErrorCode::invalid_session_timeout:
+      return "the timeout is outside the brokers' group.min and group.max.session.timeout.ms";
+    case ErrorCode::inconsistent_group_protocol:
+      return "the group's members use another protocol";
+    case ErrorCode::group_id_not_found:
+      return "there is no such group, or it is of the other protocol";
+    case ErrorCode::producer_fenced:
+    case ErrorCode::invalid_producer_epoch:
+      return "a newer producer has this transactional.id, or the transaction outlived "
+             "transaction.timeout.ms";
+    case ErrorCode::fenced_instance_id:
+      return "another member has this group.instance.id";
+    case ErrorCode::group_max_size_reached:
+      return "the group is full, see the brokers' group.max.size";
+    case ErrorCode::message_too_large:
+      return "it is above the topic's max.message.bytes";
+    case ErrorCode::invalid_record:
+      return "the topic does not take it; a compacted one wants a key";
+    case ErrorCode::unsupported_version:
+      return "the broker is too old for it, or a feature is off";
+    case ErrorCode::unknown_server_error:
+      return "the broker's log says more";
+    default:
+      return {};
+  }
+}
+
+}  // namespace
+
+std::string explained(ErrorCode code) {
+  const std::string_view text = explanation(code);
+  std::string name(to_string(code));
+  return text.empty() ? name : name + " (" + std::string(text) + ")";
+}
+
+bool is_missing(ErrorCode code) {
+  return code == ErrorCode::unknown_topic_or_partition || code == ErrorCode::unknown_topic_id;
+}
+
+Error error_of(const std::string& step, ErrorCode code) {
+  const bool may_pass = protocol::reaction_of(code) == protocol::Reaction::abort ||
+                        (protocol::is_retriable(code) && !is_missing(code));
+  return Error{may_pass ? ErrorKind::stalled : ErrorKind::refused,
+               step + " is answered with " + explained(code)};
+}
+
+}  // namespace fencepost::client

@@ -1,0 +1,44 @@
+// The decisions of a run with retries.
+#include "client/routing/retry.h"
+
+#include <algorithm>
+
+#include "client/routing/explained.h"
+
+namespace fencepost::client {
+
+using protocol::ErrorCode;
+using protocol::Reaction;
+
+std::optional<Instant> Backoff::pause(Duration nominal, Instant now) {
+  const auto fifth = static_cast<std::uint64_t>(std::max<Duration::rep>(nominal.count() / 5, 1));
+  const Duration shorter = nominal - Duration(static_cast<Duration::rep>(random_.below(fifth)));
+  const Instant again = now + shorter;
+  return again > begin_ + policy_.time_max ? std::nullopt : std::optional(again);
+}
+
+std::optional<Instant> Backoff::grow(Instant now) {
+  const Duration nominal = next_;
+  next_ = std::min(next_ * 2, policy_.backoff_max);
+  return pause(nominal, now);
+}
+
+std::optional<Instant> Backoff::after(ErrorCode code, Instant now) {
+  needs_fresh_lookup_ = protocol::reaction_of(code) == Reaction::find_coordinator;
+  if (code == ErrorCode::concurrent_transactions)
+    return pause(std::clamp((now - begin_) / 4, policy_.backoff_concurrent_first,
+                            policy_.backoff_concurrent_max),
+                 now);
+  const bool is_gone = is_missing(code) && now >= begin_ + policy_.missing_max;
+  return protocol::is_retriable(code) && !is_gone ? grow(now) : std::nullopt;
+}
+
+std::optional<Instant> Backoff::after(const Error& error, Instant now) {
+  // The broker may be gone: whatever comes next asks where to go.
+  needs_fresh_lookup_ = true;
+  const bool may_repeat =
+      error.kind != ErrorKind::unknown_outcome || policy_.repeat_unknown_outcome;
+  return is_retriable(error) && may_repeat ? grow(now) : std::nullopt;
+}
+
+}  // namespace fencepost::client

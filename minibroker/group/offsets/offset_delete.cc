@@ -1,0 +1,147 @@
+// OffsetDelete: forgets offsets of topics that the group does not read. Those of a deleted topic go
+// by themselves.
+#include <algorithm>
+
+#include "minibroker/broker/log_errors.h"
+#include "minibroker/group/coordinator.h"
+#include "minibroker/group/group_log.h"
+#include "minibroker/group/offsets/offset_answers.h"
+
+namespace fencepost::minibroker {
+
+using protocol::ErrorCode;
+using protocol::OffsetDeleteRequest;
+using protocol::OffsetDeleteResponse;
+
+namespace {
+
+ErrorCode check_group(const Group* group) {
+  if (group == nullptr) return ErrorCode::group_id_not_found;
+  if (group->consumer.has_value()) return ErrorCode::none;
+  const bool may_be_read =
+      !group->classic.is_in(ClassicGroupState::empty) && !group->classic.speaks_consumer_protocol();
+  return may_be_read ? ErrorCode::non_empty_group : ErrorCode::none;
+}
+
+}  // namespace
+
+void GroupCoordinator::offset_delete(const RequestContext& context,
+                                     const OffsetDeleteRequest& request,
+                                     OffsetDeleteResponse refused, Instant now) {
+  const Group* group = find_group(request.group_id);
+  ErrorCode error =
+      request.group_id.empty() ? ErrorCode::invalid_group_id : availability(request.group_id);
+  if (error == ErrorCode::none) error = check_group(group);
+  if (error != ErrorCode::none) {
+    OffsetDeleteResponse response;
+    response.error_code = error;
+    return reply(context, response);
+  }
+  OffsetsDeleted reason{{}, context, std::move(refused)};
+  const bool is_merged = merges_answers(reason.answer.topics.empty());
+  const std::set<TopicPartition> in_log = partitions_in_log(*group);
+  std::vector<protocol::NewRecord> tombstones;
+  for (const OffsetDeleteRequest::OffsetDeleteRequestTopic& topic : request.topics) {
+    const bool is_subscribed = group->consumer.has_value()
+                                   ? group->consumer->is_subscribed_to(topic.name)
+                                   : group->classic.is_subscribed_to(topic.name);
+    auto& answer = answer_for(reason.answer, topic, is_merged);
+    for (const OffsetDeleteRequest::OffsetDeleteRequestPartition& it : topic.partitions) {
+      auto& partition_answer = answer.partitions.emplace_back();
+      partition_answer.partition_index = it.partition_index;
+      if (is_subscribed) partition_answer.error_code = ErrorCode::group_subscribed_to_topic;
+      if (is_subscribed) continue;
+      const TopicPartition partition{topic.name, it.partition_index};
+      reason.partitions[request.group_id].push_back(partition);
+      if (in_log.count(partition) > 0)
+        tombstones.push_back(offset_tombstone(request.group_id, partition, now));
+    }
+  }
+  delete_offsets({partition_of(request.group_id), request.group_id, std::move(reason)},
+                 std::move(tombstones), now);
+}
+
+// What an open transaction has staged gets no tombstone from the old coordinator: whoever reads the
+// log finds it again.
+std::set<TopicPartition> GroupCoordinator::partitions_in_log(const Group& group) const {
+  std::set<TopicPartition> partitions;
+  if (!era_.has_new_group_coordinator) {
+    for (const auto& [partition, offset] : group.offsets.committed()) partitions.insert(partition);
+    return partitions;
+  }
+  partitions = group.offsets.partitions();
+  partitions.merge(partitions_in_flight(group.classic.group_id()));
+  return partitions;
+}
+
+void GroupCoordinator::delete_offsets(PendingWrite pending,
+                                      std::vector<protocol::NewRecord> tombstones, Instant now) {
+  if (!tombstones.empty()) return write(std::move(pending), std::move(tombstones), now);
+  finish(pending, std::get<OffsetsDeleted>(pending.reason), Outcome{}, now);
+}
+
+// The old coordinator gives an Empty group up whenever it deletes offsets and none are left.
+void GroupCoordinator::end_if_unused(const std::string& group_id, Instant now) {
+  const Group* group = find_group(group_id);
+  const bool ends = !era_.has_new_group_coordinator && group != nullptr &&
+                    group->classic.is_in(ClassicGroupState::empty) && group->offsets.is_empty() &&
+                    !has_write_in_flight(group_id);
+  if (!ends) return;
+  const std::int32_t partition = partition_of(group_id);
+  // Who only kept offsets has no record.
+  if (group->classic.generation() > 0)
+    write({partition, "", OffsetsDeleted{}}, {group_tombstone(group_id, now)}, now);
+  shards_.at(partition).groups.erase(group_id);
+}
+
+void GroupCoordinator::forget_offsets_of(const std::set<std::string>& topics, Instant now) {
+  for (const auto& [partition, shard] : shards_) {
+    OffsetsDeleted reason;
+    std::vector<protocol::NewRecord> tombstones;
+    for (const auto& [group_id, group] : shard.groups) {
+      if (group.is_deleted) continue;
+      // The old coordinator looks at each group, whether it loses anything or not.
+      std::vector<TopicPartition>& forgotten = reason.partitions[group_id];
+      const std::set<TopicPartition> in_log = partitions_in_log(group);
+      std::set<TopicPartition> all = group.offsets.partitions();
+      all.insert(in_log.begin(), in_log.end());
+      for (const TopicPartition& it : all) {
+        if (topics.count(it.topic) == 0) continue;
+        forgotten.push_back(it);
+        if (in_log.count(it) > 0) tombstones.push_back(offset_tombstone(group_id, it, now));
+      }
+    }
+    delete_offsets({partition, "", std::move(reason)}, std::move(tombstones), now);
+  }
+}
+
+void GroupCoordinator::finish(const PendingWrite& pending, OffsetsDeleted& reason,
+                              const Outcome& outcome, Instant now) {
+  // The old coordinator deletes whatever becomes of the tombstones.
+  const bool is_deleted = outcome.error == ErrorCode::none || !era_.has_new_group_coordinator;
+  if (is_deleted)
+    for (const auto& [group_id, partitions] : reason.partitions)
+      remove_offsets(group_id, partitions, now);
+  if (!reason.request.has_value()) return;
+  if (is_deleted) return reply_once(pending, *reason.request, reason.answer);
+  OffsetDeleteResponse response;
+  response.error_code = offset_write_error(era_, outcome.error);
+  reply_once(pending, *reason.request, response);
+}
+
+void GroupCoordinator::remove_offsets(const std::string& group_id,
+                                      const std::vector<TopicPartition>& partitions, Instant now) {
+  Group* group = find_readable_group(group_id);
+  if (group == nullptr) return;
+  for (const TopicPartition& it : partitions) {
+    const bool was_pending = group->offsets.has_pending(it);
+    group->offsets.remove(it);
+    if (era_.has(Defect::deleted_offsets_stay_pending) && was_pending)
+      group->offsets.stage(protocol::no_producer_id, it, {});
+  }
+  // The old coordinator keeps the group until the markers have come, whatever is left for them.
+  if (era_.has_new_group_coordinator) group->offsets.forget_emptied_transactions();
+  end_if_unused(group_id, now);
+}
+
+}  // namespace fencepost::minibroker

@@ -1,0 +1,280 @@
+// The command line of `fencepost explore`, what it prints while it goes on, and what it found.
+#include "tools/commands/explore.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <chrono>
+#include <csignal>
+#include <cstdio>
+#include <fstream>
+#include <memory>
+#include <nlohmann/json.hpp>
+
+#include "minibroker/config/defects.h"
+#include "minibroker/server/control/state_json.h"
+#include "tools/commands/complain.h"
+#include "tools/commands/exit_code.h"
+#include "tools/commands/explore_table.h"
+#include "tools/commands/scenario_files.h"
+#include "tools/explore/cut_table.h"
+#include "tools/explore/explorer.h"
+#include "tools/explore/progress.h"
+#include "tools/scenario/parse/settings.h"
+
+namespace fencepost::tools {
+
+namespace {
+
+using scenario::ExploreResult;
+using scenario::SearchProgress;
+using Seconds = std::chrono::duration<double>;
+
+struct ExploreCommand {
+  std::vector<std::string> files;
+  std::string out;
+  std::string as_version;
+  std::uint64_t random = 0;
+  std::uint64_t seed = 1;
+  int jobs = 1;
+  bool is_json = false;
+  bool lists_defects = false;
+  bool is_table = false;
+};
+
+// Ctrl-C ends the search, not the program: what is finished is still printed.
+volatile std::sig_atomic_t is_interrupted = 0;
+
+void interrupt(int) {
+  is_interrupted = 1;
+}
+
+// One line on the terminal, written anew twice a second.
+class ProgressLine {
+ public:
+  ProgressLine() : is_shown_(isatty(STDERR_FILENO) != 0) {}
+
+  void show(const std::string& variant, int round, int rounds, const SearchProgress& progress) {
+    const auto now = std::chrono::steady_clock::now();
+    if (round != round_ || variant != variant_) began_ = now;
+    round_ = round;
+    variant_ = variant;
+    const bool is_due = now - shown_ >= std::chrono::milliseconds(500);
+    if (!is_shown_ || !is_due || !progress.is_worth_showing) return;
+    shown_ = now;
+    complain("\r\033[K  {}", scenario::progress_text(variant, round, rounds, progress,
+                                                     Seconds(now - began_).count()));
+  }
+
+  // Another process may have written it.
+  void clear() {
+    if (is_shown_) complain("\r\033[K");
+  }
+
+ private:
+  bool is_shown_;
+  int round_ = -1;
+  std::string variant_;
+  std::chrono::steady_clock::time_point began_, shown_;
+};
+
+std::string counted(std::uint64_t number, const std::string& what) {
+  const bool is_all = number != scenario::Search::schedules_max;
+  return (is_all ? std::to_string(number) : "more than 10^19") + " " + what +
+         (number == 1 ? "" : "s");
+}
+
+std::string held_text(const ExploreResult& result, bool is_random) {
+  if (is_random) return "all properties hold in each";
+  if (result.rounds_finished == 0) return "nothing is finished";
+  const int faults = result.rounds_finished - 1;
+  if (faults == 0) return "all properties hold without faults";
+  return fmt::format("all properties hold with up to {} fault{}", faults, faults == 1 ? "" : "s");
+}
+
+// Where the counterexample of a variant goes.
+std::string out_name(const std::string& out, const std::string& variant, bool has_variants) {
+  if (!has_variants) return out;
+  const std::size_t dot = out.rfind('.');
+  const bool has_ending = dot != std::string::npos && out.find('/', dot) == std::string::npos;
+  const std::string stem = has_ending ? out.substr(0, dot) : out;
+  return stem + "-" + variant + (has_ending ? out.substr(dot) : "");
+}
+
+nlohmann::ordered_json json_of(const std::string& file, const ExploreResult& result,
+                               bool is_random) {
+  nlohmann::ordered_json object = {{"file", file},
+                                   {"variant", result.variant},
+                                   {"ok", result.ok()},
+                                   {"stopped", result.is_stopped}};
+  if (!result.failure.empty()) object["failure"] = result.failure;
+  if (!result.never_as_expected.empty()) object["never_as_expected"] = result.never_as_expected;
+  if (result.violation) {
+    object["broken"] = result.violation->property;
+    object["why"] = result.violation->why;
+    object["schedule"] = result.lines;
+    object["replayed"] = result.is_replayed;
+    object["scenario"] = result.file_text;
+  } else {
+    object["schedules"] = result.schedules;
+    object["states"] = result.states;
+    // With so many everything has been run; samples have faults of their own.
+    if (result.rounds_finished > 0 && !is_random) object["faults"] = result.rounds_finished - 1;
+  }
+  return object;
+}
+
+class Explore {
+ public:
+  explicit Explore(const ExploreCommand& command) : command_(command) {
+    options_.jobs = command.jobs;
+    options_.random = command.random;
+    options_.seed = command.seed;
+    if (!command.as_version.empty()) options_.as_version = command.as_version;
+    options_.go_on = [this](const std::string& variant, int round, int rounds,
+                            const SearchProgress& progress) {
+      progress_.show(variant, round, rounds, progress);
+      return is_interrupted == 0;
+    };
+  }
+
+  int run(const std::vector<scenario::Scenario>& scenarios) {
+    for (const scenario::Scenario& it : scenarios)
+      if (is_interrupted == 0) explore(it);
+    if (is_interrupted != 0) complain("stopped\n");
+    return ok_ && is_interrupted == 0 ? exit_held : exit_not_held;
+  }
+
+ private:
+  void explore(const scenario::Scenario& it) {
+    if (!command_.is_json) fmt::print("{}: {}\n", it.file, it.title);
+    for (const scenario::Variant& variant : it.variants) {
+      if (is_interrupted != 0) return;
+      const auto began = std::chrono::steady_clock::now();
+      const ExploreResult result = scenario::explore_variant(it, variant, options_);
+      const double seconds = Seconds(std::chrono::steady_clock::now() - began).count();
+      progress_.clear();
+      ok_ = ok_ && result.ok();
+      if (command_.is_json) {
+        const auto json = json_of(it.file, result, command_.random != 0);
+        fmt::print("{}\n", minibroker::server::to_text(json));
+      } else {
+        print(result, seconds);
+      }
+      if (result.violation && !command_.out.empty())
+        write(result, out_name(command_.out, variant.name, it.variants.size() > 1));
+    }
+  }
+
+  void print(const ExploreResult& result, double seconds) {
+    const std::string name = result.variant.empty() ? "" : result.variant + ": ";
+    if (!result.failure.empty()) return fmt::print("  {}FAILED: {}\n", name, result.failure);
+    if (result.violation) return print_counterexample(name, result);
+    fmt::print("  {}{}, {}, {}\n", name, counted(result.schedules, "schedule"),
+               counted(result.states, "distinct state"), held_text(result, command_.random != 0));
+    for (const std::string& step : result.never_as_expected)
+      fmt::print("    FAILED: {} was answered as expected in no schedule\n", step);
+    if (result.had_to_break && !result.is_stopped)
+      fmt::print("    NOT AS EXPECTED: the file says that a property breaks\n");
+    if (isatty(STDOUT_FILENO) != 0)
+      fmt::print("    {} steps in {} runs, {:.2f} s\n", result.executed_choices, result.executions,
+                 seconds);
+  }
+
+  void print_counterexample(const std::string& name, const ExploreResult& result) {
+    fmt::print("  {}{} breaks{}\n", name, result.violation->property,
+               result.was_expected ? ", as the file says" : "");
+    int number = 0;
+    for (const std::string& line : result.lines) fmt::print("    {:2}  {}\n", ++number, line);
+    fmt::print("    {}\n", result.violation->why);
+    if (!result.is_replayed)
+      fmt::print(
+          "    FAILED: the file of this schedule does not show it again; that is a bug of "
+          "fencepost\n");
+  }
+
+  void write(const ExploreResult& result, const std::string& name) {
+    std::ofstream file(name, std::ios::binary | std::ios::trunc);
+    file << result.file_text;
+    file.close();
+    if (!file) {
+      refuse("fencepost explore: " + name + " cannot be written");
+      ok_ = false;
+    } else if (!command_.is_json) {
+      fmt::print("    fencepost run {}\n", name);
+    }
+  }
+
+  const ExploreCommand& command_;
+  scenario::ExploreOptions options_;
+  ProgressLine progress_;
+  bool ok_ = true;
+};
+
+void list_defects() {
+  for (const minibroker::DefectInfo& it : minibroker::defects())
+    fmt::print("{:<36}{}\n", it.name, it.meaning);
+}
+
+int explore(const ExploreCommand& command) {
+  if (command.files.empty()) return refuse("fencepost explore: name at least one scenario file");
+  if (!command.out.empty() && command.files.size() > 1)
+    return refuse("fencepost explore: --out takes one scenario file");
+  if (!command.as_version.empty())
+    if (const auto era = scenario::era_named(command.as_version); !era)
+      return refuse("fencepost explore: " + era.error().text);
+  auto scenarios = read_scenarios(command.files, [&command](const scenario::Scenario& it) {
+    return command.is_table ? scenario::table_refusals(it) : scenario::explore_refusals(it);
+  });
+  if (!scenarios) return exit_wrong_input;
+  for (scenario::Scenario& it : *scenarios)
+    std::erase_if(it.variants, [&it](const scenario::Variant& variant) {
+      if (!scenario::runs_processor(it, variant)) return false;
+      complain("{}: variant {} is skipped: it runs a real Processor\n", it.file, variant.name);
+      return true;
+    });
+  if (command.is_table) {
+    std::optional<std::string> as_version;
+    if (!command.as_version.empty()) as_version = command.as_version;
+    return print_cut_tables(*scenarios, as_version, command.is_json) ? exit_held : exit_not_held;
+  }
+  std::signal(SIGINT, interrupt);
+  return Explore(command).run(*scenarios);
+}
+
+}  // namespace
+
+void add_explore(CLI::App& app, int& exit_code) {
+  auto command = std::make_shared<ExploreCommand>();
+  CLI::App* explore_app =
+      app.add_subcommand("explore", "Run every schedule of a scenario, up to its bounds");
+  explore_app->add_option("files", command->files,
+                          "Scenario files (YAML), or names from `fencepost labs`");
+  CLI::Option* out = explore_app->add_option(
+      "--out", command->out, "Write the counterexample of one scenario file to this file");
+  CLI::Option* random = explore_app->add_option(
+      "--random", command->random, "Sample this many random schedules, beyond the bounds");
+  explore_app->add_option("--seed", command->seed, "Seed for --random")
+      ->check(CLI::NonNegativeNumber);
+  explore_app->add_option("--jobs", command->jobs, "Number of parallel processes")
+      ->check(CLI::Range(1, 256));
+  explore_app->add_option("--as-version", command->as_version,
+                          "Kafka release that the simulated brokers emulate");
+  explore_app
+      ->add_flag("--table", command->is_table,
+                 "Crash the broker at each cut point of the last step, and print the outcomes")
+      ->excludes(out)
+      ->excludes(random);
+  explore_app->add_flag("--json", command->is_json,
+                        "Print one JSON object per variant or cut point");
+  explore_app->add_flag("--defects", command->lists_defects,
+                        "List the broker bugs that `defect: name` can inject");
+  explore_app->callback([command, &exit_code] {
+    if (command->lists_defects)
+      list_defects();
+    else
+      exit_code = explore(*command);
+  });
+}
+
+}  // namespace fencepost::tools

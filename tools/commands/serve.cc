@@ -1,0 +1,305 @@
+// The command line of `fencepost serve`, turned into a cluster's settings. It serves in this thread
+// until SIGINT or SIGTERM.
+#include "tools/commands/serve.h"
+
+#include <fmt/core.h>
+#include <malloc.h>
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <cstdio>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "client/network/address.h"
+#include "minibroker/config/configuration.h"
+#include "minibroker/config/topic_configuration.h"
+#include "minibroker/era.h"
+#include "minibroker/server/server.h"
+#include "protocol/base/text.h"
+#include "tools/commands/complain.h"
+#include "tools/commands/exit_code.h"
+#include "tools/commands/security_options.h"
+#include "tools/page/page.h"
+#include "tools/scenario/parse/settings.h"
+
+namespace fencepost::tools {
+
+namespace {
+
+using minibroker::ClusterSettings;
+using minibroker::TopicSettings;
+using minibroker::server::Fsync;
+using minibroker::server::Server;
+using minibroker::server::ServerSettings;
+
+struct ServeOptions {
+  std::string host = "127.0.0.1";
+  std::string advertised_host;
+  int port = 9092;
+  int broker_count = 1;
+  std::string as_version = "4.4";
+  std::vector<std::string> features;
+  std::vector<std::string> configuration;
+  std::vector<std::string> topics;
+  SecurityOptions security;
+  std::uint64_t seed = 1;
+  std::string control;
+  std::string control_token;
+  bool has_page = false;
+  std::string clock = "real";
+  std::string data_directory;
+  std::string fsync = "interval";
+  bool is_quiet = false;
+  bool is_debug = false;
+};
+
+Fsync fsync_named(std::string_view name) {
+  if (name == "always") return Fsync::always;
+  return name == "never" ? Fsync::never : Fsync::interval;
+}
+
+// "orders", "orders:6" or "orders:6:3": name, partitions, replicas.
+Result<TopicSettings> topic_of(const std::string& text, const ClusterSettings& settings) {
+  const std::vector<std::string> parts = split_at(text, ':');
+  TopicSettings topic;
+  topic.name = parts[0];
+  topic.partition_count =
+      parts.size() > 1 ? parse_number<int>(parts[1]).value_or(0) : settings.num_partitions;
+  topic.replication_factor = parts.size() > 2 ? parse_number<int>(parts[2]).value_or(0)
+                                              : settings.default_replication_factor;
+  const bool has_counts = topic.partition_count > 0 && topic.replication_factor > 0;
+  if (topic.name.empty() || parts.size() > 3 || !has_counts) {
+    return invalid_argument(fmt::format(
+        "'{}' is not a topic; write name, name:partitions or name:partitions:replicas", text));
+  }
+  return topic;
+}
+
+Result<ClusterSettings> cluster_settings(const ServeOptions& options) {
+  Result<minibroker::Era> era = scenario::era_named(options.as_version);
+  if (!era.ok()) return era.error();
+  ClusterSettings settings;
+  settings.era = std::move(*era);
+  settings.broker_count = options.broker_count;
+  settings.seed = options.seed;
+  for (const std::string& feature : options.features) {
+    if (Result<void> set = minibroker::set_feature(settings, feature); !set.ok()) {
+      return set.error();
+    }
+  }
+  for (const std::string& assignment : options.configuration) {
+    if (Result<void> set = minibroker::configure(settings, assignment); !set.ok()) {
+      return set.error();
+    }
+  }
+  for (const std::string& text : options.topics) {
+    Result<TopicSettings> topic = topic_of(text, settings);
+    if (!topic.ok()) return topic.error();
+    settings.topics.push_back(std::move(*topic));
+  }
+  for (const auto& [index, problem] : minibroker::topic_problems(settings))
+    return invalid_argument("--topic " + options.topics[index] + ": " + problem);
+  return settings;
+}
+
+Result<client::Address> address_of(const std::string& option, const std::string& text) {
+  const Result<std::vector<client::Address>> addresses = client::parse_addresses(text);
+  if (!addresses.ok()) return invalid_argument(option + ": " + addresses.error().text);
+  return addresses->front();
+}
+
+// "broker.example", or "localhost:32768" where a container's port has another number outside.
+Result<void> advertise(const std::string& text, ServerSettings& settings) {
+  settings.advertised_host = text;
+  // An IPv6 address has more colons, or brackets.
+  if (std::ranges::count(text, ':') != 1 && !text.starts_with('[')) return {};
+  const Result<client::Address> address = address_of("--advertised-host", text);
+  if (!address.ok()) return address.error();
+  settings.advertised_host = address->host;
+  settings.advertised_port = address->port;
+  return {};
+}
+
+// "9100", or "0.0.0.0:9100" for who is not on this machine.
+Result<void> control_at(const std::string& text, ServerSettings& settings) {
+  if (const std::optional<int> port = parse_number<int>(text)) {
+    settings.control_port = port;
+    return {};
+  }
+  // An address is one to connect to, which port 0 is not; here it is any free one.
+  const bool is_any_port = text.ends_with(":0");
+  const Result<client::Address> address =
+      address_of("--control", is_any_port ? text.substr(0, text.size() - 1) + "1" : text);
+  if (!address.ok()) return address.error();
+  settings.control_host = address->host;
+  settings.control_port = is_any_port ? 0 : address->port;
+  return {};
+}
+
+Result<void> set_addresses(const ServeOptions& options, ServerSettings& settings) {
+  settings.host = options.host;
+  settings.port = options.port;
+  if (Result<void> advertised = advertise(options.advertised_host, settings); !advertised.ok())
+    return advertised;
+  if (options.has_page) settings.control_port = 0;
+  return options.control.empty() ? Result<void>{} : control_at(options.control, settings);
+}
+
+// Kafka's keys that do nothing here are taken, and said so.
+void warn_of_idle_keys(const ClusterSettings& settings) {
+  for (const auto& [name, value] : settings.broker_config)
+    if (!minibroker::takes_effect(name)) complain("fencepost serve: {} has no effect here\n", name);
+}
+
+int report(const Error& error) {
+  complain("fencepost serve: {}\n", to_string(error));
+  switch (error.kind) {
+    case ErrorKind::cannot_connect:
+      return exit_unreachable;
+    case ErrorKind::io:
+      return exit_not_held;
+    default:
+      return exit_wrong_input;
+  }
+}
+
+void say_ready(const Server& server, const std::string& control_host, bool has_page) {
+  for (const auto& listener : server.listeners()) {
+    const bool is_plain = listener.name == minibroker::security::plaintext_listener;
+    fmt::print("listening on {}{}{} (broker {})\n", is_plain ? "" : listener.name,
+               is_plain ? "" : "://", to_string(client::Address{listener.host, listener.port}),
+               listener.broker_id);
+  }
+  if (const auto port = server.control_port())
+    fmt::print("control API at http://{}, described at /openapi.json{}\n",
+               to_string(client::Address{control_host, *port}),
+               has_page ? "; open it in a browser to watch the cluster" : "");
+  std::fflush(stdout);
+}
+
+// The pieces that logs are held in are of this size. Left alone, glibc takes them from its heap as
+// soon as the first one has been freed, and keeps a fifth more than is in use.
+constexpr int own_pages_bytes = 1 << 20;
+// What is free at the end of the heap is kept up to this: each large request would bring it back.
+constexpr int kept_heap_bytes = 16 << 20;
+
+// As many connections as the system allows: what shells allow at first is little.
+void raise_file_limit() {
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
+  limit.rlim_cur = limit.rlim_max;
+  (void)::setrlimit(RLIMIT_NOFILE, &limit);
+}
+
+int serve(const ServeOptions& options) {
+  mallopt(M_MMAP_THRESHOLD, own_pages_bytes);
+  mallopt(M_TRIM_THRESHOLD, kept_heap_bytes);
+  raise_file_limit();
+  Result<ClusterSettings> cluster = cluster_settings(options);
+  if (!cluster.ok()) return report(cluster.error());
+  warn_of_idle_keys(*cluster);
+  ServerSettings settings;
+  settings.ends_on_signals = true;
+  settings.data_directory = options.data_directory;
+  settings.fsync = fsync_named(options.fsync);
+  settings.notice = [](std::string_view line) { complain("fencepost serve: {}\n", line); };
+  if (Result<void> secured = apply(options.security, *cluster, settings); !secured.ok())
+    return report(secured.error());
+  if (Result<void> set = set_addresses(options, settings); !set.ok()) return report(set.error());
+  settings.control_token = options.control_token;
+  if (options.has_page) settings.control_page = page::live_page();
+  settings.has_manual_clock = options.clock == "manual";
+  if (settings.has_manual_clock && !settings.control_port)
+    return report(invalid_argument("--clock manual needs --control PORT, which moves it"));
+  if (options.is_debug) {
+    settings.debug = [](std::string_view line) { complain("{}\n", line); };
+  }
+  const std::string control_host = settings.control_host;
+  Result<Server> server = Server::listen(std::move(*cluster), std::move(settings));
+  if (!server.ok()) return report(server.error());
+  if (!options.is_quiet) say_ready(*server, control_host, options.has_page);
+  const Result<void> ended = server->run();
+  return ended.ok() ? exit_held : report(ended.error());
+}
+
+// An empty token, as from an unset shell variable, must not turn the protection off.
+std::string token_problem(const std::string& token) {
+  // The HTTP library percent-decodes header values.
+  const auto is_allowed = [](char it) { return it > ' ' && it <= '~' && it != '%'; };
+  if (!token.empty() && std::ranges::all_of(token, is_allowed)) return {};
+  return "the token must be one or more printable ASCII characters, without spaces or %";
+}
+
+void add_control_options(CLI::App& command, ServeOptions& options) {
+  command.add_option(
+      "--control", options.control,
+      "Serve the HTTP control API at PORT on 127.0.0.1, or at HOST:PORT; port 0 picks a free port");
+  command
+      .add_option("--control-token", options.control_token,
+                  "Require this bearer token for the control API. The environment variable keeps "
+                  "it out of process lists")
+      ->check(token_problem)
+      ->envname("FENCEPOST_CONTROL_TOKEN");
+  command.add_flag("--ui", options.has_page,
+                   "Serve a live web page of logs, transactions and groups at the control address "
+                   "(a free port without --control)");
+  command.add_option("--clock", options.clock, "With manual, only the control API advances time")
+      ->check(CLI::IsMember({"real", "manual"}))
+      ->capture_default_str();
+}
+
+}  // namespace
+
+void add_serve(CLI::App& app, int& exit_code) {
+  auto options = std::make_shared<ServeOptions>();
+  CLI::App* command = app.add_subcommand("serve", "Run a test cluster for any Kafka client");
+  command
+      ->add_option(
+          "--port", options->port,
+          "Port of the first broker; further brokers use the next ports; 0 picks free ports")
+      ->capture_default_str();
+  command->add_option("--host", options->host, "Address to listen on")->capture_default_str();
+  command->add_option("--advertised-host", options->advertised_host,
+                      "HOST or HOST:PORT to advertise to clients (default: --host and --port); "
+                      "further brokers use the next ports");
+  command->add_option("--brokers", options->broker_count, "Number of brokers")
+      ->check(CLI::Range(1, 100))
+      ->capture_default_str();
+  command->add_option("--as-version", options->as_version, "Kafka release to emulate")
+      ->capture_default_str();
+  command
+      ->add_option("--feature", options->features, "Feature level, such as transaction.version=0")
+      ->allow_extra_args(false);
+  command->add_option("-c,--config", options->configuration, "Broker setting, as key=value")
+      ->allow_extra_args(false);
+  command->add_option("--topic", options->topics, "Topic to create: name[:partitions[:replicas]]")
+      ->allow_extra_args(false);
+  add_security_options(*command, options->security);
+  command->get_option("--listener")->excludes("--port")->excludes("--host");
+  command->add_option("--data-dir", options->data_directory,
+                      "Directory to store the cluster in, with a folder broker-N per broker "
+                      "(default: memory only)");
+  command
+      ->add_option("--fsync", options->fsync,
+                   "When records are synced to disk: always (before the response), interval (every "
+                   "second), never (left to the system). Killing the process loses no acknowledged "
+                   "record in any mode")
+      ->check(CLI::IsMember({"always", "interval", "never"}))
+      ->needs("--data-dir")
+      ->capture_default_str();
+  command->add_option("--seed", options->seed, "Seed for the cluster's random choices")
+      ->check(CLI::NonNegativeNumber)
+      ->capture_default_str();
+  add_control_options(*command, *options);
+  command->add_flag("--quiet", options->is_quiet, "Do not print the addresses at startup");
+  command->add_flag("--debug", options->is_debug,
+                    "Log cluster events and the reasons for closed connections to stderr");
+  command->callback([options, &exit_code] { exit_code = serve(*options); });
+}
+
+}  // namespace fencepost::tools

@@ -1,0 +1,425 @@
+// `fencepost torture`: real workers, stopped, woken, cut off, killed and ended by a seeded plan;
+// then every claim is checked from the topics alone.
+#include "tools/commands/torture.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <csignal>
+#include <filesystem>
+#include <memory>
+#include <set>
+
+#include "client/routing/explained.h"
+#include "protocol/base/text.h"
+#include "protocol/messages/describe_configs.h"
+#include "tools/commands/cluster_command.h"
+#include "tools/commands/exit_code.h"
+#include "tools/commands/topics.h"
+#include "tools/scenario/parse/values.h"
+#include "tools/torture/options.h"
+#include "tools/torture/proxy.h"
+#include "tools/torture/topics.h"
+#include "tools/torture/worker_process.h"
+
+namespace fencepost::tools {
+
+namespace {
+
+using client::Task;
+
+// For a worker that is asked to end: the last commit, and leaving the group.
+constexpr Duration patience_at_end = std::chrono::seconds(20);
+
+struct Torture {
+  const TortureOptions& options;
+  ClusterCommand& command;
+  TortureTopics topics;
+  Duration duration;
+  Random random;
+  std::vector<std::unique_ptr<WorkerProcess>> workers;
+  std::vector<std::unique_ptr<Proxy>> proxies;  // of each worker
+  std::set<std::size_t> struck;                 // workers that something is being done to
+  bool is_over = false;                         // no more strikes and events
+  bool is_ending = false;                       // the workers have been asked to end
+  bool is_interrupted = false;                  // nobody wants to wait any more
+  std::optional<Error> failure;                 // why it cannot go on
+  std::vector<std::string> broken;              // claims
+  std::optional<Result<std::int64_t>> produced;
+  Duration session_timeout = classic_session_timeout;
+
+  client::Clock& clock() { return command.clock(); }
+  // Before somebody looks again.
+  asio::awaitable<void> pause() { co_await clock().sleep_until(clock().now() + milliseconds(20)); }
+  // No longer than until an interruption.
+  asio::awaitable<void> wait(Duration duration_of_it) {
+    const Instant end = clock().now() + duration_of_it;
+    while (clock().now() < end && !is_interrupted) co_await pause();
+  }
+  // A moment from `from` to `to`, in milliseconds.
+  Duration moment(std::int64_t from, std::int64_t to) {
+    return milliseconds(
+        from + static_cast<std::int64_t>(random.below(static_cast<std::uint64_t>(to - from))));
+  }
+};
+
+void report_strike(Torture& torture, Instant begin, std::size_t worker, const std::string& what) {
+  const double seconds = std::chrono::duration<double>(torture.clock().now() - begin).count();
+  say(fmt::format("{:7.1f}s  worker {} {}", seconds, worker, what));
+}
+
+// One entry of the plan.
+struct Strike {
+  enum class Kind { kill, end, cut_off, stop };
+  Kind kind = Kind::stop;
+  std::size_t worker = 0;
+  // Longer than a session, so that another has taken over when it comes back.
+  Duration pause{};
+  Duration until_next_life{};
+  bool drops_links = false;
+};
+
+// Draws the same for each kind: the plan is the seed's, whichever of it is carried out.
+Strike draw_strike(Torture& torture) {
+  constexpr std::array kinds{Strike::Kind::kill,    Strike::Kind::end,  Strike::Kind::cut_off,
+                             Strike::Kind::cut_off, Strike::Kind::stop, Strike::Kind::stop};
+  Strike strike;
+  strike.worker = static_cast<std::size_t>(torture.random.below(torture.workers.size()));
+  strike.kind = kinds[torture.random.below(kinds.size())];
+  strike.pause = torture.session_timeout + torture.moment(1'000, 6'000);
+  strike.until_next_life = torture.moment(500, 2'500);
+  strike.drops_links = torture.random.below(2) == 0;
+  return strike;
+}
+
+asio::awaitable<void> stop_and_wake(Torture& torture, Instant begin, Strike strike) {
+  WorkerProcess& process = *torture.workers[strike.worker];
+  report_strike(torture, begin, strike.worker,
+                fmt::format("stopped for {} ms", to_milliseconds(strike.pause)));
+  process.send(SIGSTOP);
+  co_await torture.wait(strike.pause);
+  process.send(SIGCONT);
+  report_strike(torture, begin, strike.worker, "woken");
+}
+
+// The worker goes on meanwhile, and believes what it knew.
+asio::awaitable<void> cut_off(Torture& torture, Instant begin, Strike strike) {
+  Proxy& proxy = *torture.proxies[strike.worker];
+  report_strike(torture, begin, strike.worker,
+                fmt::format("cut off for {} ms", to_milliseconds(strike.pause)));
+  proxy.cut();
+  co_await torture.wait(strike.pause);
+  proxy.heal(strike.drops_links);
+  report_strike(torture, begin, strike.worker,
+                strike.drops_links ? "reached again, its connections ended"
+                                   : "reached again, what was sent arrives");
+}
+
+asio::awaitable<void> begin_again(Torture& torture, Instant begin, Strike strike) {
+  co_await torture.wait(strike.until_next_life);
+  if (torture.is_interrupted) co_return;
+  Result<void> started = torture.workers[strike.worker]->start();
+  report_strike(torture, begin, strike.worker,
+                started.ok() ? "started again" : started.error().text);
+}
+
+void give_up(Torture& torture, Error failure) {
+  torture.failure = std::move(failure);
+  torture.is_over = torture.is_interrupted = true;
+}
+
+// A crash, or what a sanitizer found, is a broken claim as well. A refusal ends the torture.
+void note_bad_end(Torture& torture, Instant begin, std::size_t worker) {
+  if (const auto& refusal = torture.workers[worker]->refusal())
+    give_up(torture, Error{ErrorKind::refused, *refusal});
+  std::optional<std::string> how = torture.workers[worker]->take_bad_end();
+  if (!how.has_value()) return;
+  report_strike(torture, begin, worker, *how);
+  torture.broken.push_back(fmt::format("worker {} {}", worker, *how));
+}
+
+asio::awaitable<void> ask_to_end(Torture& torture, std::size_t worker) {
+  WorkerProcess& process = *torture.workers[worker];
+  if (!process.is_asked_to_end()) process.send(SIGTERM);
+  const Instant deadline = torture.clock().now() + patience_at_end;
+  while (process.is_running() && torture.clock().now() < deadline) co_await torture.pause();
+  if (process.is_running())
+    torture.broken.push_back(fmt::format("worker {} was asked to end, and did not in {} s", worker,
+                                         to_milliseconds(patience_at_end) / 1000));
+}
+
+asio::awaitable<void> kill_and_begin_again(Torture& torture, Instant begin, Strike strike) {
+  WorkerProcess& process = *torture.workers[strike.worker];
+  const bool is_asked = strike.kind == Strike::Kind::end;
+  report_strike(torture, begin, strike.worker, is_asked ? "asked to end" : "killed");
+  if (is_asked) co_await ask_to_end(torture, strike.worker);
+  process.kill_and_wait();
+  note_bad_end(torture, begin, strike.worker);
+  co_await begin_again(torture, begin, strike);
+}
+
+asio::awaitable<void> carry_out(Torture* torture, Instant begin, Strike strike) {
+  switch (strike.kind) {
+    case Strike::Kind::kill:
+    case Strike::Kind::end:
+      co_await kill_and_begin_again(*torture, begin, strike);
+      break;
+    case Strike::Kind::cut_off:
+      co_await cut_off(*torture, begin, strike);
+      break;
+    case Strike::Kind::stop:
+      co_await stop_and_wake(*torture, begin, strike);
+      break;
+  }
+  torture->struck.erase(strike.worker);
+}
+
+// Strikes until the time is over, on one worker or several at once, never on the last one left; how
+// many.
+asio::awaitable<std::int64_t> strike_workers(Torture* torture, Instant begin) {
+  std::int64_t strikes = 0;
+  const Instant end = begin + torture->duration;
+  while (torture->clock().now() < end && !torture->is_over && !torture->produced) {
+    co_await torture->wait(torture->moment(300, 2'000));
+    const Strike strike = draw_strike(*torture);
+    const std::size_t struck_max = std::max<std::size_t>(torture->workers.size() - 1, 1);
+    if (torture->struck.size() >= struck_max || torture->struck.contains(strike.worker)) continue;
+    torture->struck.insert(strike.worker);
+    asio::co_spawn(torture->command.io(), carry_out(torture, begin, strike), asio::detached);
+    ++strikes;
+  }
+  while (!torture->struck.empty()) co_await torture->pause();
+  co_return strikes;
+}
+
+// Starts a worker again that has ended by itself.
+asio::awaitable<void> watch_workers(Torture* torture, Instant begin) {
+  while (!torture->is_ending && !torture->is_interrupted) {
+    for (std::size_t i = 0; i < torture->workers.size(); ++i) {
+      if (torture->struck.contains(i) || torture->workers[i]->is_running()) continue;
+      note_bad_end(*torture, begin, i);
+      Strike restart;
+      restart.worker = i;
+      restart.until_next_life = std::chrono::seconds(1);
+      torture->struck.insert(i);
+      co_await begin_again(*torture, begin, restart);
+      torture->struck.erase(i);
+    }
+    co_await torture->pause();
+  }
+}
+
+asio::awaitable<void> end_workers(Torture& torture, Instant begin) {
+  torture.is_ending = true;
+  for (const auto& worker : torture.workers) worker->send(SIGTERM);
+  for (std::size_t i = 0; i < torture.workers.size(); ++i) {
+    co_await ask_to_end(torture, i);
+    torture.workers[i]->kill_and_wait();
+    note_bad_end(torture, begin, i);
+  }
+}
+
+asio::awaitable<void> keep_producing(Torture* torture) {
+  Result<std::int64_t> produced = co_await produce_events(
+      torture->command.cluster(), torture->command.io().get_executor(), torture->topics,
+      torture->options.keys, torture->options.events_per_second, torture->options.seed,
+      &torture->is_over);
+  if (!produced) give_up(*torture, produced.error());
+  torture->produced.emplace(std::move(produced));
+}
+
+Task<void> make_topics(ClusterCommand* command, TortureTopics topics) {
+  Result<void> reached = co_await command->wait_for_broker();
+  if (!reached) co_return reached.error();
+  std::vector<std::string> names(1, topics.input);
+  Result<void> made =
+      co_await create_topics(command->cluster(), names, topics.partitions, topics.replicas);
+  if (!made) co_return made;
+  names.front() = topics.snapshots;
+  co_return co_await create_topics(command->cluster(), names, topics.partitions, topics.replicas,
+                                   true);
+}
+
+// The last word is a worker's that has all partitions and all events: after the sessions of the
+// dead, and as long as it takes to read to the end.
+asio::awaitable<void> settle(Torture* torture) {
+  constexpr Duration patience = std::chrono::minutes(1);
+  co_await torture->wait(std::chrono::seconds(10));
+  const std::function<bool()> should_stop = [torture] { return torture->is_interrupted; };
+  const Instant deadline = torture->clock().now() + torture->session_timeout + patience;
+  while (!torture->is_interrupted && torture->clock().now() < deadline) {
+    const bool is_done =
+        co_await is_read_to_end(torture->command.cluster(), torture->topics, should_stop);
+    if (is_done) co_return;
+    co_await torture->wait(std::chrono::seconds(1));
+  }
+}
+
+// Members of the consumer protocol have the session that the brokers give them.
+Task<Duration> consumer_session_timeout(client::ClusterClient& cluster) {
+  const std::string key = "group.consumer.session.timeout.ms";
+  const std::int32_t broker_id = cluster.brokers().begin()->first;
+  protocol::DescribeConfigsRequest request;
+  auto& resource = request.resources.emplace_back();
+  resource.resource_type = 4;  // a broker
+  resource.resource_name = std::to_string(broker_id);
+  resource.configuration_keys = std::vector<std::string>(1, key);
+  Result<protocol::DescribeConfigsResponse> described =
+      co_await cluster.call_broker(broker_id, std::move(request));
+  if (!described) co_return described.error();
+  for (const auto& result : described->results) {
+    if (result.error_code != protocol::ErrorCode::none)
+      co_return client::error_of("DescribeConfigs of the brokers", result.error_code);
+    for (const auto& config : result.configs) {
+      const auto timeout_ms = parse_number<std::int64_t>(config.value.value_or(""));
+      if (config.name == key && timeout_ms) co_return milliseconds(*timeout_ms);
+    }
+  }
+  co_return Error{ErrorKind::refused, "the brokers have no " + key};
+}
+
+// What is broken is in torture->broken.
+Task<void> run_torture(Torture* torture) {
+  if (torture->options.protocol == "consumer") {
+    Result<Duration> session = co_await consumer_session_timeout(torture->command.cluster());
+    if (!session) co_return session.error();
+    torture->session_timeout = *session;
+  }
+  for (const auto& worker : torture->workers)
+    if (Result<void> started = worker->start(); !started) co_return started.error();
+  asio::co_spawn(torture->command.io(), keep_producing(torture), asio::detached);
+  const Instant begin = torture->clock().now();
+  asio::co_spawn(torture->command.io(), watch_workers(torture, begin), asio::detached);
+  const std::int64_t strikes = co_await strike_workers(torture, begin);
+  torture->is_over = true;
+  while (!torture->produced.has_value()) co_await torture->pause();
+  co_await settle(torture);
+  const bool is_settled = !torture->is_interrupted;
+  co_await end_workers(*torture, begin);
+  if (torture->failure.has_value()) co_return *torture->failure;
+  std::int64_t snapshots = 0;
+  for (int i = 0; i < torture->topics.partitions; ++i) {
+    Result<SeenPartition> seen =
+        co_await read_partition(torture->command.cluster(), torture->topics, i);
+    if (!seen) co_return seen.error();
+    seen->is_settled = is_settled;
+    snapshots += static_cast<std::int64_t>(seen->snapshots.size());
+    for (std::string& claim : broken_claims(*seen)) torture->broken.push_back(std::move(claim));
+  }
+  say(fmt::format("{} strikes, {} events, {} snapshots", strikes, torture->produced->value(),
+                  snapshots));
+  co_return Result<void>();
+}
+
+// Each behind a proxy of its own; none runs yet.
+Result<void> add_workers(Torture& torture, const std::filesystem::path& folder) {
+  for (int i = 0; i < torture.options.workers; ++i) {
+    auto proxy = std::make_unique<Proxy>(torture.command.io().get_executor());
+    Result<client::Address> address = proxy->listen();
+    if (!address) return address.error();
+    torture.proxies.push_back(std::move(proxy));
+    torture.workers.push_back(std::make_unique<WorkerProcess>(
+        worker_arguments(torture.options, torture.topics, *address),
+        folder / ("worker-" + std::to_string(i) + ".log"), torture.options.program));
+  }
+  return {};
+}
+
+// What was done so far is checked all the same.
+void interrupt(Torture& torture) {
+  torture.is_over = torture.is_interrupted = true;
+  say("asking the workers to end; a second signal kills them");
+}
+
+int report(const std::vector<std::string>& broken) {
+  for (const std::string& claim : broken) say("BROKEN  " + claim);
+  if (broken.empty()) fmt::print("every claim holds\n");
+  return broken.empty() ? exit_held : exit_not_held;
+}
+
+int run(const TortureOptions& options) {
+  if (options.simulated.is_chosen) return options.simulated.run(options.seed, options.fence);
+  const Result<Duration> duration = scenario::parse_duration(options.duration);
+  if (!duration)
+    return report_error("torture", invalid_argument("--duration: " + duration.error().text));
+  Result<std::unique_ptr<ClusterCommand>> command = ClusterCommand::make(options.cluster);
+  if (!command) return report_error("torture", command.error());
+  const std::string name = "torture-" + std::to_string(to_timestamp((*command)->clock().now())) +
+                           "-" + std::to_string(getpid());
+  const std::filesystem::path folder = options.log_folder.empty()
+                                           ? std::filesystem::temp_directory_path() / name
+                                           : std::filesystem::path(options.log_folder);
+  std::error_code failure;
+  const bool is_new_folder = std::filesystem::create_directories(folder, failure);
+  if (failure)
+    return report_error("torture", Error{ErrorKind::io, "cannot make " + folder.string()});
+  TortureTopics topics{name + "-in", name + "-state", name, options.partitions, options.replicas};
+  Torture torture{options, **command, topics, *duration, Random(options.seed, "plan"),
+                  {},      {},        {},     false,     false,
+                  false,   {},        {},     {}};
+  if (Result<void> added = add_workers(torture, folder); !added)
+    return report_error("torture", added.error());
+  std::optional<Result<void>> made = (*command)->run(make_topics(command->get(), topics));
+  if (is_new_folder && !(made && made->ok())) std::filesystem::remove(folder, failure);
+  if (!made) return exit_unreachable;
+  if (!made->ok()) return report_error("torture", made->error());
+  say(fmt::format("topics {} and {}, logs of the workers in {}", topics.input, topics.snapshots,
+                  folder.string()));
+  std::optional<Result<void>> ended =
+      (*command)->run_to_end(run_torture(&torture), [&torture] { interrupt(torture); });
+  if (!ended) return exit_unreachable;
+  if (!ended->ok()) return report_error("torture", ended->error());
+  return report(torture.broken);
+}
+
+}  // namespace
+
+void add_torture(CLI::App& app, int& exit_code) {
+  auto options = std::make_shared<TortureOptions>();
+  CLI::App* torture = app.add_subcommand(
+      "torture",
+      "Pause, cut off and kill workers, on a real cluster or simulated, and check their state");
+  options->cluster.add_to(*torture);
+  // The workers go through proxies of ours, which connect directly.
+  torture->remove_option(torture->get_option("--proxy"));
+  torture->add_option("--duration", options->duration, "How long faults are injected")
+      ->capture_default_str();
+  torture->add_option("--seed", options->seed, "Seed for the faults and the input")
+      ->check(CLI::NonNegativeNumber)
+      ->capture_default_str();
+  torture->add_option("--workers", options->workers, "Number of worker processes")
+      ->check(CLI::Range(1, 100))
+      ->capture_default_str();
+  torture->add_option("--partitions", options->partitions, "Partitions of each topic")
+      ->check(CLI::Range(1, 1000))
+      ->capture_default_str();
+  torture->add_option("--replicas", options->replicas, "Replication factor")->capture_default_str();
+  torture->add_option("--keys", options->keys, "Number of distinct keys")
+      ->check(CLI::Range(1, 1000000))
+      ->capture_default_str();
+  torture
+      ->add_option("--events-per-second", options->events_per_second,
+                   "Input rate over all partitions")
+      ->check(CLI::Range(1, 100000))
+      ->capture_default_str();
+  torture
+      ->add_option("--protocol", options->protocol,
+                   "eager, cooperative, or consumer, whose sessions the brokers set (45 s)")
+      ->check(CLI::IsMember({"eager", "cooperative", "consumer"}))
+      ->capture_default_str();
+  torture->add_option("--fence", options->fence, "generation, or none to see the corruption")
+      ->check(CLI::IsMember({"generation", "none"}))
+      ->capture_default_str();
+  torture->add_option("--logs", options->log_folder, "Folder for the workers' logs");
+  torture
+      ->add_option("--program", options->program,
+                   "Run this build of fencing/example/service.cc instead of `fencepost worker`")
+      ->check(CLI::ExistingFile)
+      ->excludes("--fence", "--command-config");
+  options->simulated.add_to(*torture);
+  torture->callback([options, &exit_code] { exit_code = run(*options); });
+}
+
+}  // namespace fencepost::tools

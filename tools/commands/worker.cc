@@ -1,0 +1,184 @@
+// `fencepost worker`: a fencing::Processor with the example's fold, until Ctrl-C.
+#include "tools/commands/worker.h"
+
+#include <sys/prctl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <csignal>
+#include <map>
+#include <memory>
+
+#include "fencing/example/tally.h"
+#include "fencing/processor/settings.h"
+#include "tools/commands/cluster_command.h"
+#include "tools/commands/exit_code.h"
+#include "tools/scenario/parse/values.h"
+
+namespace fencepost::tools {
+
+namespace {
+
+using fencing::Fence;
+
+const std::map<std::string, Fence> fence_names = {
+    {"generation", Fence::generation},
+    {"none", Fence::none},
+};
+const std::map<std::string, fencing::OffsetReset> reset_names = {
+    {"refuse", fencing::OffsetReset::refuse},
+    {"earliest", fencing::OffsetReset::earliest},
+    {"latest", fencing::OffsetReset::latest},
+};
+
+struct WorkerCommandOptions {
+  ClusterOptions cluster;
+  std::string group;
+  std::string input;
+  std::string snapshots;
+  std::string instance_id;
+  std::string commit_interval = "5s";
+  std::string session_timeout;
+  std::string transaction_timeout;
+  std::string prefix;
+  std::size_t cap = 256;
+  std::string protocol;
+  std::string fence = "generation";
+  std::string on_missing_offset = "earliest";
+  std::string on_data_loss = "earliest";
+  bool requires_compaction = false;
+  int parent = 0;  // without which it does not live; 0: it does
+};
+
+Result<Duration> duration_of(const std::string& option, const std::string& text) {
+  Result<Duration> duration = scenario::parse_duration(text);
+  if (!duration) return invalid_argument(option + ": " + duration.error().text);
+  return duration;
+}
+
+// A later setting wins: the flags over -X, and -X over the file. The file does not configure the
+// group member, because it is often shared with other consumers.
+Result<std::vector<std::string>> worker_settings(const WorkerCommandOptions& options) {
+  const Result<Duration> session = scenario::parse_duration(options.session_timeout);
+  const std::int64_t rebalance_ms =
+      std::max<std::int64_t>(session ? to_milliseconds(*session) : 0, 60'000);
+  std::vector<std::string> settings{
+      "auto.offset.reset=",  "group.instance.id=",
+      "group.protocol=",     "partition.assignment.strategy=",
+      "session.timeout.ms=", "max.poll.interval.ms=" + std::to_string(rebalance_ms)};
+  std::ranges::copy(settings_from_environment(), std::back_inserter(settings));
+  settings.insert(settings.end(), options.cluster.settings.begin(), options.cluster.settings.end());
+  for (const auto& [key, value] :
+       {std::pair("bootstrap.servers=", options.cluster.bootstrap),
+        std::pair("socks5.proxy=", options.cluster.proxy), std::pair("group.id=", options.group),
+        std::pair("group.instance.id=", options.instance_id),
+        std::pair("transactional.id.prefix=", options.prefix)})
+    if (!value.empty()) settings.push_back(key + value);
+  for (const auto& [key, flag, text] :
+       {std::tuple("request.timeout.ms=", "--timeout", options.cluster.timeout),
+        std::tuple("session.timeout.ms=", "--session-timeout", options.session_timeout),
+        std::tuple("transaction.timeout.ms=", "--transaction-timeout",
+                   options.transaction_timeout)}) {
+    if (text.empty()) continue;
+    const Result<Duration> duration = duration_of(flag, text);
+    if (!duration) return duration.error();
+    if (*duration == Duration())
+      return invalid_argument(flag + std::string(" has to be longer than 0s"));
+    settings.push_back(key + std::to_string(to_milliseconds(*duration)));
+  }
+  if (!options.protocol.empty()) fencing::add_protocol_settings(options.protocol, settings);
+  return settings;
+}
+
+Result<fencing::ProcessorOptions> worker_options(const WorkerCommandOptions& options) {
+  const Result<Duration> commit = duration_of("--commit-interval", options.commit_interval);
+  if (!commit) return commit.error();
+  const Result<std::vector<std::string>> settings = worker_settings(options);
+  if (!settings) return settings.error();
+  return fencing::ProcessorOptions{
+      .input = options.input,
+      .snapshots = options.snapshots,
+      .settings = *settings,
+      .settings_file = options.cluster.property_file,
+      .flush = {.interval = Duration(), .keys_max = options.cap, .offset_interval = *commit},
+      .safety = {reset_names.at(options.on_missing_offset), reset_names.at(options.on_data_loss),
+                 options.requires_compaction},
+      .log = [](fencing::LogLevel, const std::string& line) { say(line); },
+      .source_in_value = fencing::example::source_in_tally,
+      .fence = fence_names.at(options.fence),
+  };
+}
+
+// From now on the death of the parent is ours, a stopped process's as well. False: it has died
+// already.
+bool dies_with(int parent) {
+  prctl(PR_SET_PDEATHSIG, SIGKILL);
+  return getppid() == parent;
+}
+
+int run(const WorkerCommandOptions& options) {
+  if (options.parent > 0 && !dies_with(options.parent))
+    return report_error("worker", Error{ErrorKind::io, "process " + std::to_string(options.parent) +
+                                                           " is not the parent"});
+  Result<fencing::ProcessorOptions> processor = worker_options(options);
+  if (!processor) return report_error("worker", processor.error());
+  const Result<void> ended =
+      fencing::Processor(std::move(*processor), fencing::example::fold_tally).run();
+  if (ended) return exit_held;
+  if (ended.error().kind == ErrorKind::io) return refuse("worker", ended.error().text);
+  return report_error("worker", ended.error());
+}
+
+}  // namespace
+
+void add_worker(CLI::App& app, int& exit_code) {
+  auto options = std::make_shared<WorkerCommandOptions>();
+  CLI::App* worker = app.add_subcommand(
+      "worker",
+      "Run the example service: fold events into per-key state, with one writer per partition");
+  options->cluster.add_to(*worker);
+  worker->add_option("--group", options->group, "Consumer group")->required();
+  worker->add_option("--input", options->input, "Topic with the events")->required();
+  worker
+      ->add_option("--snapshots", options->snapshots,
+                   "Topic for the snapshots, with as many partitions and cleanup.policy=compact")
+      ->required();
+  worker->add_option("--protocol", options->protocol, "Rebalance protocol (default: eager)")
+      ->check(CLI::IsMember({"eager", "cooperative", "consumer"}));
+  worker->add_option("--instance-id", options->instance_id, "group.instance.id of a static member");
+  worker->add_option(
+      "--transactional-id-prefix", options->prefix,
+      "Prefix of the transactional ids, the same for all workers (default: fencepost)");
+  worker
+      ->add_option(
+          "--commit-interval", options->commit_interval,
+          "Interval of offset commits without snapshots; a snapshot always commits its offset")
+      ->capture_default_str();
+  worker->add_option("--session-timeout", options->session_timeout,
+                     "session.timeout.ms (default: 45s)");
+  worker->add_option("--transaction-timeout", options->transaction_timeout,
+                     "transaction.timeout.ms (default: 60s)");
+  worker->add_option("--cap", options->cap, "Most snapshots in one transaction; 0: no limit")
+      ->capture_default_str();
+  worker
+      ->add_option("--on-missing-offset", options->on_missing_offset,
+                   "What to do when there are snapshots but the group has no offset")
+      ->check(CLI::IsMember(reset_names))
+      ->capture_default_str();
+  worker
+      ->add_option("--on-data-loss", options->on_data_loss,
+                   "What to do after a truncation, an offset out of range or a recreated topic")
+      ->check(CLI::IsMember(reset_names))
+      ->capture_default_str();
+  worker->add_flag("--require-compaction", options->requires_compaction,
+                   "Refuse a snapshot topic that is not compacted, instead of warning");
+  worker
+      ->add_option("--fence", options->fence,
+                   "generation, or none: the plain design, which loses snapshots")
+      ->check(CLI::IsMember(fence_names))
+      ->capture_default_str();
+  worker->add_option("--parent", options->parent)->group("");  // how torture begins one
+  worker->callback([options, &exit_code] { exit_code = run(*options); });
+}
+
+}  // namespace fencepost::tools

@@ -1,0 +1,295 @@
+// What must fit between the steps of a scenario: topics, names, and what each actor has by then.
+#include <algorithm>
+#include <set>
+
+#include "minibroker/broker/internal_topics.h"
+#include "protocol/api.h"
+#include "protocol/base/text.h"
+#include "tools/scenario/parse/parser_parts.h"
+#include "tools/scenario/parse/values.h"
+#include "tools/scenario/parse/words.h"
+#include "tools/scenario/verbs/cluster_steps.h"
+
+namespace fencepost::scenario {
+
+namespace {
+
+class StepChecker {
+ public:
+  StepChecker(const Scenario& scenario, Mistakes& mistakes)
+      : scenario_(scenario), mistakes_(mistakes) {
+    for (const auto& topic : scenario.topics) topics_[topic.name] = topic.partition_count;
+    // Their partition counts are settings; the brokers know better.
+    topics_[minibroker::consumer_offsets_topic] = partitions_unknown;
+    topics_[minibroker::transaction_state_topic] = partitions_unknown;
+  }
+
+  void check() {
+    for (const Step& step : scenario_.steps) {
+      check_topics(step);
+      check_version(step);
+      if (is_cluster_step(*step.verb)) check_cluster_step(scenario_, step, mistakes_);
+      check_expected_values(step);
+      check_names(step);
+      if (step.verb->name == "clock.advance") check_time(step, step.arguments.duration("by"));
+      check_actor(step);
+    }
+    for (const Step& step : scenario_.steps) check_expected_once(step);
+    if (!scenario_.explore) return;
+    Step anywhere;
+    anywhere.place = scenario_.explore->place;
+    for (const Duration time : scenario_.explore->clock) check_time(anywhere, time);
+  }
+
+ private:
+  static constexpr int partitions_unknown = 1 << 30;
+
+  std::vector<std::string> topic_names() const {
+    std::vector<std::string> names;
+    for (const auto& topic : scenario_.topics) names.push_back(topic.name);
+    return names;
+  }
+
+  void check_topic(Place place, const std::string& topic, int index) {
+    const auto at = topics_.find(topic);
+    if (at == topics_.end())
+      mistakes_.add(place, "topic " + in_quotes(topic) + " is not declared" +
+                               suggestion(topic, topic_names()));
+    else if (index >= at->second)
+      mistakes_.add(place, "topic " + in_quotes(topic) + " has " + std::to_string(at->second) +
+                               (at->second == 1 ? " partition" : " partitions") + ", there is no " +
+                               topic + "-" + std::to_string(index));
+  }
+
+  void check_topics(const Step& step) {
+    for (const ArgumentSpec& spec : step.verb->arguments) {
+      const std::string name(spec.name);
+      for (const TopicPartition& it : step.arguments.partitions(name))
+        check_topic(step.place, it.topic, it.partition);
+      for (const auto& [partition, offset] : step.arguments.offsets(name))
+        check_topic(step.place, partition.topic, partition.partition);
+      if (spec.type == ArgumentType::topics)
+        for (const std::string& topic : step.arguments.texts(name))
+          check_topic(step.place, topic, 0);
+    }
+    for (const char* name : {"input", "snapshots"})
+      if (const auto topic = step.arguments.text(name)) check_topic(step.place, *topic, 0);
+    if (step.verb->name != "create_topics") return;
+    // One that exists stays as it is, and below 0 the brokers decide.
+    const int count = static_cast<int>(step.arguments.integer("partitions").value_or(1));
+    int& known = topics_[step.arguments.text("name").value_or("")];
+    known = std::max(known, count < 0 ? partitions_unknown : count);
+  }
+
+  void check_version(const Step& step) {
+    const auto version = step.arguments.integer("version");
+    if (!version || !step.verb->api) return;
+    const protocol::Versions versions = protocol::find_api(*step.verb->api)->versions();
+    if (!versions.contains(static_cast<int>(*version)))
+      mistakes_.add(step.place, in_quotes(step.verb->name) + " has the versions " +
+                                    std::to_string(versions.first) + " to " +
+                                    std::to_string(versions.last) + ", not " +
+                                    std::to_string(*version));
+  }
+
+  // The verb whose answer an expectation of this step is about.
+  const VerbSpec* answering_verb(const Step& step) const {
+    if (step.verb->name != "await" && step.verb->name != "release") return step.verb;
+    const auto at = answering_.find(step.arguments.text("name").value_or(""));
+    return at == answering_.end() ? nullptr : at->second;
+  }
+
+  void check_expected_values(const Step& step) {
+    const VerbSpec* verb = answering_verb(step);
+    if (!step.expect) return;
+    if (verb == nullptr) {
+      const std::string name = step.arguments.text("name").value_or("");
+      if (held_.contains(name))
+        mistakes_.add(step.expect->place,
+                      in_quotes(name) + " is held in the cluster: its sender gets the answer");
+      return;
+    }
+    if (step.expect->otherwise) check_outcome(*verb, *step.expect->otherwise);
+    for (const auto& [variant, outcome] : step.expect->by_variant) check_outcome(*verb, outcome);
+    if (verb->kind == VerbKind::world || verb->kind == VerbKind::actor)
+      mistakes_.add(step.expect->place, in_quotes(verb->name) + " has no answer to expect");
+  }
+
+  void check_outcome(const VerbSpec& verb, const Outcome& outcome) {
+    for (const Node::Entry& entry : outcome.values.entries) {
+      if (entry.key == "error") continue;
+      const ReturnSpec* spec = verb.find_return(entry.key);
+      if (spec == nullptr) {
+        std::vector<std::string> names{"error"};
+        for (const ReturnSpec& it : verb.returns) names.emplace_back(it.name);
+        mistakes_.add(entry.place, "the answer of " + in_quotes(verb.name) + " has no " +
+                                       in_quotes(entry.key) + suggestion(entry.key, names));
+      } else if (!has_shape(entry.value, spec->shape)) {
+        mistakes_.add(entry.value.place, in_quotes(entry.key) + " is " + shape_name(spec->shape) +
+                                             ", not " + in_quotes(to_string(entry.value)));
+      }
+    }
+  }
+
+  static bool has_shape(const Node& node, Shape shape) {
+    switch (shape) {
+      case Shape::number:
+        return node.is_scalar() && parse_number<std::int64_t>(node.text).has_value();
+      case Shape::text:
+        return node.is_scalar();
+      case Shape::boolean:
+        return node.is_scalar() && parse_boolean(node.text).has_value();
+      case Shape::list:
+        return node.is_list();
+      case Shape::map:
+        return node.is_map();
+    }
+    return false;
+  }
+
+  static std::string shape_name(Shape shape) {
+    switch (shape) {
+      case Shape::number:
+        return "a whole number";
+      case Shape::text:
+        return "a text";
+      case Shape::boolean:
+        return "true or false";
+      case Shape::list:
+        return "a list [a, b]";
+      case Shape::map:
+        return "a map {a: b}";
+    }
+    return {};
+  }
+
+  void check_names(const Step& step) {
+    if (const std::optional<std::string> given = name_given_by(step)) {
+      if (earlier(step, [&](const Step& it) { return name_given_by(it) == given; }) != nullptr)
+        mistakes_.add(step.place, "the name " + in_quotes(*given) + " is taken already");
+      (step.as ? started_ : held_).insert(*given);
+      if (step.verb->kind != VerbKind::world) answering_[*given] = step.verb;
+    }
+    const std::string name = step.arguments.text("name").value_or("");
+    if (step.verb->name == "await" && !name.empty() && started_.count(name) == 0)
+      mistakes_.add(step.place, "no earlier step was started as " + in_quotes(name) +
+                                    suggestion(name, {started_.begin(), started_.end()}));
+    if (step.verb->name == "release" && !name.empty() && held_.count(name) == 0)
+      mistakes_.add(step.place, "nothing is held as " + in_quotes(name) + " by then" +
+                                    suggestion(name, {held_.begin(), held_.end()}));
+    if (!ends(step, name)) return;
+    if (const Step* end = earlier(step, [&](const Step& it) { return ends(it, name); }))
+      mistakes_.add(step.place, in_quotes(name) + " has come to its end in line " +
+                                    std::to_string(end->place.line));
+  }
+
+  // What a later step can await or release.
+  static std::optional<std::string> name_given_by(const Step& step) {
+    if (step.verb->name == "hold") return step.arguments.text("as");
+    return step.as ? step.as : step.hold;
+  }
+
+  // The first step before this one, in a variant of both, of which that is true.
+  template <class Predicate>
+  const Step* earlier(const Step& step, const Predicate& is_it) const {
+    for (const Step& other : scenario_.steps) {
+      if (&other == &step) break;
+      if (is_it(other) && meet(step, other)) return &other;
+    }
+    return nullptr;
+  }
+
+  // Replicas ask their leaders for news twice a second, and a day of that is ten seconds of work.
+  void check_time(const Step& step, std::optional<Duration> time) {
+    constexpr Duration longest = std::chrono::hours(24);
+    if (time <= longest) return;
+    for (const Variant& variant : scenario_.variants)
+      if (step.runs_in(variant.name) && variant.brokers.value_or(scenario_.brokers) > 1)
+        return mistakes_.add(step.place,
+                             "with more than one broker at most 1d can pass in a step; make what "
+                             "is waited for shorter by a setting");
+  }
+
+  // Whether both run in one variant.
+  bool meet(const Step& one, const Step& other) const {
+    return std::ranges::any_of(scenario_.variants, [&](const Variant& variant) {
+      return one.runs_in(variant.name) && other.runs_in(variant.name);
+    });
+  }
+
+  static bool ends(const Step& step, const std::string& name) {
+    const bool is_end = step.verb->name == "await" || step.verb->name == "release";
+    return is_end && step.arguments.text("name") == name;
+  }
+
+  // What the engine would compare with no answer, or not at all.
+  void check_expected_once(const Step& step) {
+    const std::optional<std::string> name = step.as ? step.as : step.hold;
+    if (!name || !step.expect) return;
+    bool is_ended = false;
+    for (const Step& end : scenario_.steps) {
+      if (!ends(end, *name) || !meet(step, end)) continue;
+      is_ended = true;
+      for (const Variant& variant : scenario_.variants)
+        if (end.expect && end.runs_in(variant.name) && step.runs_in(variant.name) &&
+            end.expect->in(variant.name) != nullptr && step.expect->in(variant.name) != nullptr)
+          return mistakes_.add(end.expect->place,
+                               "the answer of " + in_quotes(*name) + " is expected in line " +
+                                   std::to_string(step.expect->place.line) + " already");
+    }
+    if (!is_ended)
+      mistakes_.add(step.expect->place, "nobody releases or awaits " + in_quotes(*name) +
+                                            ", so that its answer is never seen");
+  }
+
+  // A value that was forgotten would be a tombstone.
+  void check_records(const Step& step) {
+    const auto has = [&step](const char* name) { return step.written.find(name) != nullptr; };
+    if (has("records") && (has("key") || has("value")))
+      mistakes_.add(step.place, "give key and value, or records");
+    if (!has("records") && !has("value"))
+      mistakes_.add(step.place, "'produce' needs a value (null for a tombstone), or records");
+  }
+
+  // A file whose steps differ by variant is checked as if all of them ran.
+  void check_actor(const Step& step) {
+    const std::string_view verb = step.verb->name;
+    const bool is_told_producer =
+        step.arguments.has("producer_id") && step.arguments.has("producer_epoch");
+    if (step.verb->needs == Needs::producer && producers_.count(step.actor) == 0 &&
+        !is_told_producer)
+      mistakes_.add(step.place, in_quotes(step.actor) + " has no producer id here" +
+                                    "; an earlier init_producer_id has to give it one");
+    const bool takes_group = step.verb->find_argument("group") != nullptr;
+    if (takes_group && !step.arguments.has("group") && groups_.count(step.actor) == 0)
+      mistakes_.add(step.place, in_quotes(step.actor) + " has no group here; name it: group: g");
+    if (verb == "produce") check_records(step);
+    if (verb == "join_group" && !step.arguments.has("topics") && groups_.count(step.actor) == 0)
+      mistakes_.add(step.place, "'join_group' needs 'topics' the first time");
+    if (verb == "join" && step.arguments.text("protocol") == "consumer")
+      for (const char* name : {"session_timeout", "assignor", "owned"})
+        if (step.arguments.has(name))
+          mistakes_.add(step.place, in_quotes(name) + " is of the classic protocol only");
+    if (verb == "init_producer_id") producers_.insert(step.actor);
+    if (takes_group) groups_.insert(step.actor);
+    if (verb == "crash" && !step.actor.empty() && step.only.empty()) {
+      producers_.erase(step.actor);
+      groups_.erase(step.actor);
+    }
+  }
+
+  const Scenario& scenario_;
+  Mistakes& mistakes_;
+  std::map<std::string, int> topics_;
+  std::set<std::string> started_, held_;
+  std::set<std::string> producers_, groups_;
+  std::map<std::string, const VerbSpec*> answering_;
+};
+
+}  // namespace
+
+void check_steps(const Scenario& scenario, Mistakes& mistakes) {
+  StepChecker(scenario, mistakes).check();
+}
+
+}  // namespace fencepost::scenario

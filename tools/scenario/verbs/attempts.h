@@ -1,0 +1,47 @@
+// One request, again and again while its answer says that this helps.
+#pragma once
+
+#include <algorithm>
+#include <functional>
+#include <optional>
+#include <utility>
+
+#include "client/consumer/reader.h"
+#include "client/routing/response_error.h"
+#include "tools/scenario/run/actor.h"
+
+namespace fencepost::scenario {
+
+// A plain function that starts a named coroutine with these options.
+template <class Response>
+using Call = std::function<client::Task<Response>(client::CallOptions)>;
+
+// Calls until the answer is final for this step, or for a minute; leaves the outcome in the run's
+// answer, and gives the last response if any came. The pauses are in the world's time, and every
+// attempt is an exchange of its own. The call is a named value of the caller: GCC 12 moves the
+// captures of a lambda that is a temporary of a co_await expression as if they were plain bytes.
+template <class Response>
+asio::awaitable<std::optional<Response>> attempt(StepRun& run, const Call<Response>& call) {
+  constexpr Duration time_max = std::chrono::minutes(1);
+  constexpr Duration backoff_max = std::chrono::seconds(1);
+  client::Clock& clock = run.world->clock();
+  const Instant deadline = clock.now() + time_max;
+  client::CallOptions options = run.call_options();
+  Duration backoff = milliseconds(100);
+  while (true) {
+    Result<Response> result = co_await call(options);
+    const protocol::ErrorCode code =
+        result ? client::first_error(*result) : protocol::ErrorCode::none;
+    const bool is_final = result ? run.is_final(code) : run.is_final(result.error());
+    if (is_final || clock.now() + backoff > deadline) {
+      run.answer = result ? answer_of(code) : answer_of(result.error());
+      if (!result) co_return std::nullopt;
+      co_return std::move(*result);
+    }
+    options.fresh_lookup = protocol::reaction_of(code) == protocol::Reaction::find_coordinator;
+    co_await clock.sleep_until(clock.now() + backoff);
+    backoff = std::min(backoff * 2, backoff_max);
+  }
+}
+
+}  // namespace fencepost::scenario

@@ -1,0 +1,41 @@
+// Steps that befall the simulated cluster: rules for messages, crashes, links, elections. Each is
+// done at once; what follows from it, the steps after it show.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "minibroker/cluster.h"
+#include "tools/scenario/parse/parser_parts.h"
+#include "tools/scenario/scenario.h"
+
+namespace fencepost::scenario {
+
+// A fault that waits for its message, or a crash for its moment.
+struct PlannedFault {
+  std::uint64_t id = 0;
+  bool is_crash = false;
+};
+
+// What a step did, for the report; `failure` when it could not be done.
+struct ClusterStepResult {
+  std::string remark;
+  std::string failure = {};
+  std::optional<PlannedFault> planned = {};
+};
+
+// Whether the verb is one of them, and so needs the simulated cluster.
+bool is_cluster_step(const VerbSpec& verb);
+
+// Does the step; the verb has to be one of them.
+ClusterStepResult perform_cluster_step(minibroker::Cluster& cluster, const Step& step, Instant now);
+
+// Takes the fault back. True when it has never happened; one that was released counts as happened.
+bool has_never_happened(minibroker::Cluster& cluster, const PlannedFault& fault);
+
+// What is wrong with the arguments of a cluster step: an unknown API, cut point or error, and
+// brokers, topics, actors and transactional ids that the file does not have.
+void check_cluster_step(const Scenario& scenario, const Step& step, Mistakes& mistakes);
+
+}  // namespace fencepost::scenario

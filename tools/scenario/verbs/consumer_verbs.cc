@@ -1,0 +1,77 @@
+// A member of the consumer group protocol: heartbeats until the coordinator has given it something.
+// Its member id is its name, so that a run can be repeated.
+#include "protocol/messages/consumer_group_heartbeat.h"
+#include "tools/scenario/verbs/attempts.h"
+
+namespace fencepost::scenario {
+
+namespace {
+
+using client::CallOptions;
+using protocol::ConsumerGroupHeartbeatResponse;
+
+constexpr Duration patience = std::chrono::minutes(2);
+constexpr Duration between_heartbeats = std::chrono::seconds(5);
+
+ConsumerMember& consumer_of(StepRun& run) {
+  const Arguments& arguments = run.arguments();
+  run.actor->group = arguments.text("group").value_or(run.actor->group);
+  ConsumerMember& member = run.actor->consumers[run.actor->group];
+  member.topics.clear();
+  for (const std::string& topic : arguments.texts("topics"))
+    member.topics.push_back(run.naming->real(topic));
+  member.member_id = run.naming->real(run.actor->name);
+  member.instance_id = arguments.text("group_instance_id");
+  member.rebalance_timeout =
+      arguments.duration("rebalance_timeout").value_or(std::chrono::seconds(60));
+  return member;
+}
+
+// One heartbeat; what it answers is in the member, and in the run's answer.
+asio::awaitable<void> beat(StepRun& run, ConsumerMember& member) {
+  const Call<ConsumerGroupHeartbeatResponse> call = [&run, &member](CallOptions options) {
+    const std::string group = run.naming->real(run.actor->group);
+    return run.actor->client.call_coordinator(
+        client::CoordinatorType::group, group,
+        member.heartbeat(run.actor->client, group, member.assignment), options);
+  };
+  const auto response = co_await attempt<ConsumerGroupHeartbeatResponse>(run, call);
+  if (run.answer.outcome == "NONE") member.apply(run.actor->client, *response);
+}
+
+}  // namespace
+
+asio::awaitable<void> join_consumer_group(StepRun& run) {
+  ConsumerMember& member = consumer_of(run);
+  client::Clock& clock = run.world->clock();
+  const Instant deadline = clock.now() + patience;
+  std::vector<std::string> topics = member.topics;
+  const Result<protocol::MetadataResponse> metadata =
+      co_await run.actor->client.refresh_metadata(std::move(topics));
+  if (!metadata) run.answer = answer_of(metadata.error());
+  if (!metadata) co_return;
+  while (true) {
+    co_await beat(run, member);
+    const std::string outcome = run.answer.outcome;
+    if (outcome == "UNKNOWN_MEMBER_ID" || outcome == "FENCED_MEMBER_EPOCH") {
+      member.reset();
+      continue;
+    }
+    if (outcome != "NONE" || !member.assignment.empty()) break;
+    if (clock.now() + between_heartbeats > deadline) {
+      run.answer.outcome = "STALLED";
+      run.answer.detail = "the coordinator has assigned nothing";
+      co_return;
+    }
+    co_await clock.sleep_until(clock.now() + between_heartbeats);
+  }
+  if (run.answer.outcome == "NONE") co_await beat(run, member);  // says that it has it
+  if (run.answer.outcome != "NONE") co_return;
+  std::vector<std::string> assigned;
+  for (const TopicPartition& it : member.assignment)
+    assigned.push_back(run.naming->shown(to_string(it)));
+  run.answer.set("partitions", list_node(assigned));
+  run.answer.set("generation", number_node(member.epoch));
+}
+
+}  // namespace fencepost::scenario

@@ -1,0 +1,190 @@
+// The verbs of a group member. Nothing happens between steps: a member that is told nothing neither
+// heartbeats nor rejoins, which is what a stalled one does.
+#include <algorithm>
+#include <array>
+
+#include "tools/scenario/verbs/attempts.h"
+
+namespace fencepost::scenario {
+
+namespace {
+
+using client::CallOptions;
+using client::GroupMember;
+using client::MemberOverrides;
+using namespace protocol;  // the messages
+
+bool joins(const StepRun& run) {
+  return run.step->verb->find_argument("topics") != nullptr;
+}
+
+MemberOverrides member_overrides(const StepRun& run, CallOptions options) {
+  const Arguments& arguments = run.arguments();
+  const Actor& actor = *run.actor;
+  MemberOverrides overrides;
+  // Who has joined by the consumer group protocol shows its epoch.
+  const auto consumer = actor.consumers.find(actor.group);
+  if (consumer != actor.consumers.end() && !joins(run) &&
+      actor.members.at(actor.group)->member_id().empty()) {
+    overrides.generation = consumer->second.epoch;
+    overrides.member_id = consumer->second.member_id;
+    overrides.group_instance_id = consumer->second.instance_id;
+  }
+  if (const auto generation = arguments.integer("generation"))
+    overrides.generation = static_cast<std::int32_t>(*generation);
+  if (const auto member_id = arguments.text("member_id")) overrides.member_id = member_id;
+  if (arguments.has("group_instance_id"))
+    overrides.group_instance_id = arguments.text("group_instance_id");
+  overrides.call = options;
+  return overrides;
+}
+
+// What the step says of its subscription; the rest is as it was.
+client::GroupMemberOptions subscription_of(const StepRun& run, client::GroupMemberOptions options) {
+  const Arguments& arguments = run.arguments();
+  if (arguments.has("topics")) options.topics.clear();
+  for (const std::string& topic : arguments.texts("topics"))
+    options.topics.push_back(run.naming->real(topic));
+  if (arguments.has("group_instance_id"))
+    options.group_instance_id = arguments.text("group_instance_id");
+  options.session_timeout = arguments.duration("session_timeout").value_or(options.session_timeout);
+  options.rebalance_timeout =
+      arguments.duration("rebalance_timeout").value_or(options.rebalance_timeout);
+  if (const auto assignor = arguments.text("assignor"))
+    options.assignor = *assignor == "cooperative_sticky" ? client::Assignor::cooperative_sticky
+                                                         : client::Assignor::range;
+  return options;
+}
+
+// The actor's membership of the step's group. It is never replaced: a request of an earlier step
+// may still be using it.
+GroupMember& member_of(StepRun& run) {
+  Actor& actor = *run.actor;
+  actor.group = run.arguments().text("group").value_or(actor.group);
+  std::unique_ptr<GroupMember>& member = actor.members[actor.group];
+  if (member == nullptr) {
+    client::GroupMemberOptions options;
+    options.group_id = run.naming->real(actor.group);
+    options.rebalance_timeout = std::chrono::seconds(60);
+    member = std::make_unique<GroupMember>(actor.client, options);
+  }
+  if (joins(run)) member->set_options(subscription_of(run, member->options()));
+  return *member;
+}
+
+std::vector<std::string> shown_assignment(const StepRun& run, const GroupMember& member) {
+  std::vector<std::string> partitions;
+  for (const TopicPartition& it : member.assignment())
+    partitions.push_back(run.naming->shown(to_string(it)));
+  std::sort(partitions.begin(), partitions.end());
+  return partitions;
+}
+
+asio::awaitable<void> join_group(StepRun& run) {
+  GroupMember& member = member_of(run);
+  std::vector<TopicPartition> owned;
+  for (const TopicPartition& it : run.arguments().partitions("owned"))
+    owned.push_back(run.naming->real(it));
+  member.set_owned(std::move(owned));
+  const Call<JoinGroupResponse> call = [&run, &member](CallOptions options) {
+    return member.join_group(member_overrides(run, options));
+  };
+  const auto response = co_await attempt<JoinGroupResponse>(run, call);
+  if (run.answer.outcome != "NONE") co_return;
+  run.answer.set("generation", number_node(response->generation_id));
+  run.answer.set("leader", text_node(member.is_leader() ? "true" : "false"));
+}
+
+asio::awaitable<void> sync_group(StepRun& run) {
+  GroupMember& member = member_of(run);
+  const Call<SyncGroupResponse> call = [&run, &member](CallOptions options) {
+    return member.sync_group(member_overrides(run, options));
+  };
+  co_await attempt<SyncGroupResponse>(run, call);
+  if (run.answer.outcome == "NONE")
+    run.answer.set("partitions", list_node(shown_assignment(run, member)));
+}
+
+// A round that is overtaken by another one begins again.
+asio::awaitable<void> join_classic_group(StepRun& run) {
+  constexpr int rounds_max = 10;
+  for (int round = 0; round < rounds_max; ++round) {
+    co_await join_group(run);
+    if (run.answer.outcome != "NONE") co_return;
+    const Node generation = *run.answer.values.find("generation");
+    co_await sync_group(run);
+    if (run.answer.outcome == "NONE") run.answer.set("generation", generation);
+    if (run.answer.outcome != "REBALANCE_IN_PROGRESS") co_return;
+  }
+}
+
+asio::awaitable<void> join(StepRun& run) {
+  const bool is_consumer = run.arguments().text("protocol") == "consumer";
+  return is_consumer ? join_consumer_group(run) : join_classic_group(run);
+}
+
+asio::awaitable<void> heartbeat(StepRun& run) {
+  GroupMember& member = member_of(run);
+  const Call<HeartbeatResponse> call = [&run, &member](CallOptions options) {
+    return member.heartbeat(member_overrides(run, options));
+  };
+  co_await attempt<HeartbeatResponse>(run, call);
+}
+
+asio::awaitable<void> leave_group(StepRun& run) {
+  GroupMember& member = member_of(run);
+  const Call<LeaveGroupResponse> call = [&run, &member](CallOptions options) {
+    return member.leave_group(member_overrides(run, options));
+  };
+  co_await attempt<LeaveGroupResponse>(run, call);
+}
+
+asio::awaitable<void> offset_commit(StepRun& run) {
+  GroupMember& member = member_of(run);
+  std::vector<client::CommittedOffset> offsets;
+  for (const auto& [partition, offset] : run.arguments().offsets("offsets"))
+    offsets.push_back({run.naming->real(partition), offset});
+  const Call<OffsetCommitResponse> call = [&run, &member, offsets](CallOptions options) {
+    return member.offset_commit(offsets, member_overrides(run, options));
+  };
+  co_await attempt<OffsetCommitResponse>(run, call);
+}
+
+asio::awaitable<void> offset_fetch(StepRun& run) {
+  GroupMember& member = member_of(run);
+  std::vector<TopicPartition> partitions;
+  for (const TopicPartition& it : run.arguments().partitions("partitions"))
+    partitions.push_back(run.naming->real(it));
+  constexpr int may_require_stable_since = 7;
+  const auto version = run.arguments().integer("version");
+  const bool require_stable = run.arguments()
+                                  .boolean("require_stable")
+                                  .value_or(!version || *version >= may_require_stable_since);
+  const Call<OffsetFetchResponse> call = [&run, &member, partitions,
+                                          require_stable](CallOptions options) {
+    return member.offset_fetch(partitions, require_stable, member_overrides(run, options));
+  };
+  const auto response = co_await attempt<OffsetFetchResponse>(run, call);
+  if (run.answer.outcome != "NONE") co_return;
+  std::vector<std::pair<std::string, std::string>> offsets;
+  for (const client::FetchedOffset& it : client::fetched_offsets(*response))
+    offsets.emplace_back(run.naming->shown(to_string(it.partition)), std::to_string(it.offset));
+  run.answer.set("offsets", map_node(offsets));
+}
+
+}  // namespace
+
+std::span<const VerbAction> group_actions() {
+  static constexpr std::array actions{
+      VerbAction{"join", join},
+      VerbAction{"join_group", join_group},
+      VerbAction{"sync_group", sync_group},
+      VerbAction{"heartbeat", heartbeat},
+      VerbAction{"leave_group", leave_group},
+      VerbAction{"offset_commit", offset_commit},
+      VerbAction{"offset_fetch", offset_fetch},
+  };
+  return actions;
+}
+
+}  // namespace fencepost::scenario
