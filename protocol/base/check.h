@@ -9,5 +9,10 @@ namespace fencepost {
 
 }  // namespace fencepost
 
-#define CHECK(condition) \
+// Headers use this name, because CHECK may be the macro of the program that includes them.
+#define FENCEPOST_CHECK(condition) \
   ((condition) ? void(0) : ::fencepost::check_failed(#condition, __FILE__, __LINE__))
+
+#if !defined(CHECK) && !defined(FENCEPOST_NO_SHORT_CHECK)
+#define CHECK(condition) FENCEPOST_CHECK(condition)
+#endif

@@ -28,7 +28,7 @@ class Random {
   }
   // A number in [0, bound); bound > 0.
   std::uint64_t below(std::uint64_t bound) {
-    CHECK(bound > 0);
+    FENCEPOST_CHECK(bound > 0);
     return next() % bound;
   }
 

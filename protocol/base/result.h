@@ -55,16 +55,16 @@ class [[nodiscard]] Result {
   bool ok() const { return state_.index() == 0; }
   explicit operator bool() const { return ok(); }
 
-  T& value() & { return (CHECK(ok()), *std::get_if<0>(&state_)); }
-  const T& value() const& { return (CHECK(ok()), *std::get_if<0>(&state_)); }
-  T&& value() && { return (CHECK(ok()), std::move(*std::get_if<0>(&state_))); }
+  T& value() & { return (FENCEPOST_CHECK(ok()), *std::get_if<0>(&state_)); }
+  const T& value() const& { return (FENCEPOST_CHECK(ok()), *std::get_if<0>(&state_)); }
+  T&& value() && { return (FENCEPOST_CHECK(ok()), std::move(*std::get_if<0>(&state_))); }
   T& operator*() & { return value(); }
   const T& operator*() const& { return value(); }
   T&& operator*() && { return std::move(*this).value(); }
   T* operator->() { return &value(); }
   const T* operator->() const { return &value(); }
 
-  const Error& error() const { return (CHECK(!ok()), *std::get_if<1>(&state_)); }
+  const Error& error() const { return (FENCEPOST_CHECK(!ok()), *std::get_if<1>(&state_)); }
 
  private:
   std::variant<T, Error> state_;
@@ -78,8 +78,8 @@ class [[nodiscard]] Result<void> {
 
   bool ok() const { return !error_.has_value(); }
   explicit operator bool() const { return ok(); }
-  void value() const { CHECK(ok()); }
-  const Error& error() const { return (CHECK(error_.has_value()), *error_); }
+  void value() const { FENCEPOST_CHECK(ok()); }
+  const Error& error() const { return (FENCEPOST_CHECK(error_.has_value()), *error_); }
 
  private:
   std::optional<Error> error_;

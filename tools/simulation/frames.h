@@ -19,8 +19,8 @@ template <class Request>
 Request request_in(const SharedBytes& request) {
   protocol::Reader reader(request);
   Request message;
-  CHECK(protocol::read_request_header(reader) &&
-        protocol::Codec<Request>::decode(reader, api_version_in(request), message));
+  FENCEPOST_CHECK(protocol::read_request_header(reader) &&
+                  protocol::Codec<Request>::decode(reader, api_version_in(request), message));
   return message;
 }
 
