@@ -42,4 +42,5 @@ minibroker_sources += files(
   'update_features.cc',
   'verification.cc',
   'write_txn_markers.cc',
+  'error_answers.cc',
 )

@@ -3,4 +3,8 @@ minibroker_sources += files(
   'fault_plan.cc',
   'links.cc',
   'network.cc',
+  'message_facts.cc',
+  'world.cc',
+  'world_messages.cc',
+  'world_nodes.cc',
 )

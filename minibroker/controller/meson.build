@@ -1,0 +1,6 @@
+minibroker_sources += files(
+  'controller.cc',
+  'controller_configuration.cc',
+  'controller_elections.cc',
+  'metadata_image.cc',
+)

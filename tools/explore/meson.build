@@ -1,0 +1,15 @@
+scenario_sources += files(
+  'choice.cc',
+  'counterexample.cc',
+  'cut_table.cc',
+  'execution.cc',
+  'explorer.cc',
+  'jobs.cc',
+  'program.cc',
+  'samples.cc',
+  'progress.cc',
+  'search.cc',
+  'shared_states.cc',
+  'shares.cc',
+  'state_digest.cc',
+)

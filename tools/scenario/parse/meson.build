@@ -1,0 +1,11 @@
+scenario_sources += files(
+  'check_steps.cc',
+  'document.cc',
+  'parse_explore.cc',
+  'parse_header.cc',
+  'parse_steps.cc',
+  'schema.cc',
+  'settings.cc',
+  'values.cc',
+  'words.cc',
+)

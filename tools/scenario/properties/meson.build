@@ -1,0 +1,18 @@
+scenario_sources += files(
+  'aborted_records_stay_hidden.cc',
+  'all_or_nothing.cc',
+  'batches_are_in_sequence.cc',
+  'committed_offsets_never_lead_snapshots.cc',
+  'decisions_are_final.cc',
+  'everything_is_decided.cc',
+  'last_stable_offset_never_moves_back.cc',
+  'last_stable_offset_waits_for_open_transactions.cc',
+  'markers_come_once.cc',
+  'newest_snapshot_survives.cc',
+  'one_epoch_one_writer.cc',
+  'operations_are_linearizable.cc',
+  'owners_are_not_refused.cc',
+  'property.cc',
+  'recovery_is_complete.cc',
+  'snapshots.cc',
+)

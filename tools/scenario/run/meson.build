@@ -1,0 +1,8 @@
+scenario_sources += files(
+  'actor.cc',
+  'answer.cc',
+  'cluster_state.cc',
+  'observed_transport.cc',
+  'real_world.cc',
+  'stage.cc',
+)
