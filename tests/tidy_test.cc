@@ -24,7 +24,6 @@ constexpr std::size_t function_lines_max = 70;
 // Field tables and the walks over them, and the map of the coordinator: one list that splitting
 // would only scatter.
 const std::set<std::string> long_headers = {
-    "minibroker/group/coordinator.h",
     "minibroker/transaction/coordinator.h",
     "protocol/messages/fetch.h",
     "protocol/records/consumer_group_log.h",

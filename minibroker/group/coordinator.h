@@ -2,29 +2,12 @@
 // leads: members, generations and committed offsets. It does no I/O and reads no clock; what it
 // wants (answers, log writes) is collected and taken. Which check answers first is the contract.
 //
-//   shard.h            what one partition holds: groups, and what waits for its log
-//   classic_group.*    a group of the classic protocol: states, members, protocols
-//   rebalance.cc       the join round: begin, extend, end; removing members
-//   join.cc            JoinGroup             sync.cc            SyncGroup
-//   heartbeat.cc       Heartbeat             leave.cc           LeaveGroup
-//   offsets.*          committed offsets, and those that wait for the marker of a transaction
-//   offset_commit.cc   OffsetCommit          txn_offset_commit.cc   TxnOffsetCommit
-//   offset_fetch.cc    OffsetFetch           offset_delete.cc   OffsetDelete
-//   describe.cc        DescribeGroups, ListGroups               delete.cc   DeleteGroups
-//   group_log.*        the records of __consumer_offsets        coordinator.cc   load, unload, log
-//   expiration.cc      timers of members, rounds and offsets    writes, markers, inspection
-//   replay.*           the log read back
-//
-//   and of the consumer protocol (KIP-848):
-//   consumer_group.*   a group as a value        consumer_records.*  the changes it can undergo
-//   consumer_step.*    what a request wants of a group, worked out and not yet done
-//   reconciliation.*   a member on its way to its target
-//   target_assignment.*, assignors/              who should hold what
-//   topic_patterns.*   subscriptions by pattern  metadata_hash.*     whether topics have changed
-//   consumer_heartbeat.cc, consumer_describe.cc, consumer_classic.cc   the requests
-//   consumer_members.cc   changes applied, written, taken back; timers
-//   conversion.*       from one protocol to the other, and back
-//   offset_checks.*    who may commit and fetch offsets
+//   store.*, shard.h   the state that all parts share
+//   classic/           ClassicGroups: the classic protocol
+//   consumer/          ConsumerGroups: the consumer protocol (KIP-848)
+//   offsets/           OffsetKeeper: committed and staged offsets
+//   admin.h            GroupAdmin: describe, list and delete
+//   group_log.*        the records of __consumer_offsets; replay.* reads them back
 #pragma once
 
 #include <cstdint>
@@ -38,9 +21,9 @@
 #include "minibroker/broker/effects.h"
 #include "minibroker/era.h"
 #include "minibroker/events.h"
-#include "minibroker/group/consumer/consumer_step.h"
+#include "minibroker/group/consumer/consumer_groups.h"
 #include "minibroker/group/settings.h"
-#include "minibroker/group/shard.h"
+#include "minibroker/group/store.h"
 #include "minibroker/security/authorizer.h"
 #include "protocol/base/digest.h"
 #include "protocol/base/random.h"
@@ -61,22 +44,6 @@
 
 namespace fencepost::minibroker {
 
-// What a heartbeat that joins has to do first: a group of the other protocol is converted.
-struct GroupPreparation {
-  std::vector<protocol::NewRecord> records;  // come before the changes
-  std::vector<ConsumerChange> changes;
-  std::vector<TimerChange> timers;
-};
-
-// How a consumer group becomes a classic one.
-struct Downgrade {
-  std::vector<ConsumerMember> leaving;
-  const ConsumerMember* joining = nullptr;  // in place of the static member of its instance
-  bool rebalances = true;
-};
-
-constexpr int first_leave_version_with_members = 3;  // of LeaveGroup (KIP-345)
-
 class GroupCoordinator {
  public:
   GroupCoordinator(GroupSettings settings, Era era, std::uint64_t seed);
@@ -93,8 +60,8 @@ class GroupCoordinator {
   void unload(std::int32_t partition, Instant now);
   // Whether it has taken the partition over.
   bool has_loaded(std::int32_t partition) const {
-    const auto found = shards_.find(partition);
-    return found != shards_.end() && !found->second.is_loading;
+    const auto found = store_.shards.find(partition);
+    return found != store_.shards.end() && !found->second.is_loading;
   }
 
   // ---- requests; each is answered once, through take_replies
@@ -135,7 +102,7 @@ class GroupCoordinator {
   protocol::ErrorCode before_verification(const std::string& group_id, Instant now);
 
   void set_authorizer(std::shared_ptr<const security::Authorizer> authorizer) {
-    authorizer_ = std::move(authorizer);
+    store_.authorizer = std::move(authorizer);
   }
   // The cluster's topics have changed: `version` rises with each change. Committed offsets of
   // topics that are gone are given up.
@@ -153,27 +120,30 @@ class GroupCoordinator {
 
   // Timers that are set go on; what comes next follows the new settings.
   void change_settings(GroupSettings settings, Era era) {
-    settings_ = std::move(settings);
-    era_ = std::move(era);
+    store_.settings = std::move(settings);
+    store_.era = std::move(era);
   }
 
   // ---- time
 
   std::optional<Instant> next_deadline() const;
   void advance_to(Instant now);
+  // Ends a member's session now. False if there is no such member, or if it waits for a JoinGroup
+  // or SyncGroup response: Kafka expires no session then.
+  bool expire_member(const std::string& group_id, const std::string& member_id, Instant now);
 
   // ---- output, in the order in which it came about
 
   // Whether there is anything to take.
   bool has_output() const {
-    return !replies_.empty() || !log_writes_.empty() || !unanswered_.empty();
+    return !store_.replies.empty() || !store_.log_writes.empty() || !store_.unanswered.empty();
   }
   // Answers to connections that are gone may be dropped by the broker: a join of a closed
   // connection keeps its place in the round, as in Kafka.
   std::vector<Reply> take_replies();
   std::vector<LogWrite> take_log_writes();
   // Requests that will never be answered.
-  std::vector<RequestContext> take_unanswered() { return std::exchange(unanswered_, {}); }
+  std::vector<RequestContext> take_unanswered() { return std::exchange(store_.unanswered, {}); }
 
   // ---- looking inside
 
@@ -181,202 +151,15 @@ class GroupCoordinator {
   void add_to(Digest& digest) const;
 
  private:
-  // ---- what several requests share (coordinator.cc)
-  protocol::ErrorCode availability(const std::string& group_id) const;
-  std::int32_t partition_of(const std::string& group_id) const;
-  // Null: there is no such group, or no longer.
-  Group* find_group(const std::string& group_id);
-  const Group* find_group(const std::string& group_id) const;
-  // The same for readers of offsets: to them a group is there until its tombstones are replicated.
-  Group* find_readable_group(const std::string& group_id);
-  const Group* find_readable_group(const std::string& group_id) const;
-  // The group, created as a simple one if it is unknown. Its partition must be loaded.
-  Group& get_or_create_group(const std::string& group_id, Instant now);
-  // Nothing else refers to the group: no member, no offset, no write on its way.
-  bool is_unused(const Group& group) const;
-  void forget_if_unused(const std::string& group_id);
-  bool has_write_in_flight(const std::string& group_id) const;
-  // The partitions with an offset on its way into the log.
-  std::set<TopicPartition> partitions_in_flight(const std::string& group_id) const;
-  template <class Response>
-  void reply(const RequestContext& request, const Response& response) {
-    replies_.push_back(make_reply(request, response));
-  }
-  // The same, unless the time was up before.
-  template <class Response>
-  void reply_once(const PendingWrite& pending, const RequestContext& request,
-                  const Response& response) {
-    if (!pending.is_answered) reply(request, response);
-  }
-  // Starts a write into the log; what its outcome means is in `pending`.
-  void write(PendingWrite pending, std::vector<protocol::NewRecord> records, Instant now);
-
-  // ---- outcomes of writes, each in the file of its request. The new coordinator first hears of
-  // REQUEST_TIMED_OUT when a write takes long, and of what becomes of it later.
-  using Outcome = LogWriteOutcome;
-  void finish(const PendingWrite&, GroupCreated&, const Outcome&, Instant now);
-  void finish(const PendingWrite&, EmptyGenerationWritten&, const Outcome&, Instant now);
-  void finish(const PendingWrite&, AssignmentWritten&, const Outcome&, Instant now);
-  void finish(const PendingWrite&, StaticMemberRenamed&, const Outcome&, Instant now);
-  void finish(const PendingWrite&, OffsetsCommitted&, const Outcome&, Instant now);
-  void finish(const PendingWrite&, OffsetsStaged&, const Outcome&, Instant now);
-  void finish(const PendingWrite&, OffsetsDeleted&, const Outcome&, Instant now);
-  void finish(const PendingWrite&, GroupsDeleted&, const Outcome&, Instant now);
-  void finish(const PendingWrite&, OffsetsExpired&, const Outcome&, Instant now);
-  void finish(const PendingWrite&, ConsumerGroupChanged&, const Outcome&, Instant now);
+  // The new coordinator reports a slow write twice: REQUEST_TIMED_OUT first, the real outcome
+  // later.
+  void report_outcome(PendingWrite& pending, const LogWriteOutcome& outcome, Instant now);
   // Carries `outcome` to the write's reason and wakes the fetches that waited for it.
-  void finish_write(std::uint64_t id, PendingWrite pending, const Outcome& outcome, Instant now);
-
-  // ---- the join round (rebalance.cc)
-  void prepare_rebalance(Group& group, Instant now);
-  void prepare_rebalance_or_complete_join(Group& group, Instant now);
-  void maybe_complete_join(Group& group, Instant now);
-  void complete_join(Group& group, Instant now);
-  void end_initial_delay(Group& group, Instant now);
-  void remove_member(Group& group, const std::string& member_id);
-  void reset_session(ClassicMember& member, Instant now);
-
-  // ---- JoinGroup (join.cc)
-  protocol::ErrorCode check_join(const protocol::JoinGroupRequest&) const;
-  bool accepts(const ClassicGroup& group, const std::string& member_id) const;
-  void join_new_member(Group&, const RequestContext&, const protocol::JoinGroupRequest&,
-                       Instant now);
-  void join_known_member(Group&, const RequestContext&, const protocol::JoinGroupRequest&,
-                         Instant now);
-  void rejoin_member(Group&, ClassicMember&, const RequestContext&,
-                     const protocol::JoinGroupRequest&, Instant now);
-  void add_member(Group&, ClassicMember member, const std::string& protocol_type, Instant now);
-  void replace_static_member(Group&, ClassicMember& member, ClassicMember replacement, Instant now);
-  std::string new_member_id(const std::string& prefix);
-  void refuse_join(const RequestContext&, const std::string& member_id, protocol::ErrorCode);
-  void answer_join(const ClassicGroup&, const RequestContext&, const std::string& member_id);
-
-  // ---- SyncGroup (sync.cc)
-  protocol::ErrorCode check_sync(const Group*, const protocol::SyncGroupRequest&) const;
-  void write_assignment(Group&, const protocol::SyncGroupRequest&, Instant now);
-  void answer_sync(const ClassicGroup&, const RequestContext&, protocol::ErrorCode,
-                   const SharedBytes& assignment);
-  void answer_waiting_syncs(ClassicGroup&, protocol::ErrorCode, Instant now);
-  void member_has_synced(ClassicGroup&, const std::string& member_id);
-
-  // ---- LeaveGroup, Heartbeat (leave.cc, heartbeat.cc)
-  protocol::ErrorCode leave_member(Group&, const protocol::LeaveGroupRequest::MemberIdentity&);
-  protocol::ErrorCode beat(Group*, const protocol::HeartbeatRequest&, Instant now);
-
-  // ---- ConsumerGroupHeartbeat (consumer_heartbeat.cc)
-  std::optional<Refusal> prepare_consumer_group(const std::string& group_id, bool may_join,
-                                                ConsumerGroup& group, GroupPreparation&,
-                                                Instant now);
-  protocol::ConsumerGroupHeartbeatResponse beat_consumer_member(
-      ConsumerStep&, const RequestContext&, const protocol::ConsumerGroupHeartbeatRequest&);
-  void leave_consumer_group(const RequestContext&, const protocol::ConsumerGroupHeartbeatRequest&,
-                            Instant now);
-  void refuse_heartbeat(const RequestContext&, const Refusal&);
-
-  // ---- changes of consumer groups (consumer_members.cc)
-  ConsumerStep begin_step(const ConsumerGroup&, Instant now) const;
-  void finish_step(const std::string& group_id, ConsumerStep&,
-                   std::vector<protocol::NewRecord> records_before, ConsumerAnswer, Instant now);
-  GroupSnapshot snapshot(const std::string& group_id) const;
-  void write_step(const std::string& group_id, GroupSnapshot before,
-                  std::vector<protocol::NewRecord> records, ConsumerAnswer, Instant now);
-  void answer_after_writes(std::int32_t partition, const ConsumerAnswer&, Instant now);
-  void send_answer(const ConsumerAnswer&);
-  void fence_members(const std::string& group_id, const std::vector<ConsumerMember>&,
-                     ConsumerAnswer, Instant now);
-  void convert_to_classic(Group&, const Downgrade&, std::vector<ConsumerChange>, ConsumerAnswer,
-                          Instant now);
-  void set_timer(Group&, const TimerChange&);
-  void resume_timers(Group&, Instant now);
-  void expire_consumer_group(Group&, Instant now);
-  std::map<std::string, ResolvedRegex> search_topics(const RegexSearch& search, Instant now) const;
-  bool is_resolving(const std::string& group_id) const;
-  bool has_fresh_metadata(const std::string& group_id) const;
-  std::string new_uuid();
-  // Null: the log knows no group of that id.
-  const std::optional<ConsumerGroup>* committed_consumer_group(const std::string& group_id) const;
-
-  // ---- classic members of consumer groups (consumer_classic.cc)
-  void join_consumer_group(Group&, const RequestContext&, const protocol::JoinGroupRequest&,
-                           Instant now);
-  void sync_consumer_group(Group&, const RequestContext&, const protocol::SyncGroupRequest&,
-                           Instant now);
-  protocol::ErrorCode beat_classic_member(Group&, const protocol::HeartbeatRequest&, Instant now);
-  void end_empty_consumer_group(Group&, Instant now);
-  void start_join_timer(Group&, const ConsumerMember&, Instant now);
-  void leave_consumer_group_as_classic(
-      Group&, const RequestContext&,
-      const std::vector<protocol::LeaveGroupRequest::MemberIdentity>&, Instant now);
-  void answer_waiting_members(ClassicGroup&, protocol::ErrorCode);
-
-  // ---- offsets
-  protocol::ErrorCode check_offset_commit(const protocol::OffsetCommitRequest&, int api_version,
-                                          Instant now);
-  protocol::ErrorCode check_txn_offset_commit(const protocol::TxnOffsetCommitRequest&,
-                                              int api_version, Instant now);
-  protocol::ErrorCode check_consumer_commit(const ConsumerGroup&,
-                                            const protocol::OffsetCommitRequest&,
-                                            int api_version) const;
-  protocol::ErrorCode check_consumer_commit(const ConsumerGroup&,
-                                            const protocol::TxnOffsetCommitRequest&,
-                                            int api_version) const;
-  // The offsets that can be written go into `reason`, as does the answer for each partition; their
-  // records are returned (offset_writes.h).
-  template <class Request, class Reason>
-  std::vector<protocol::NewRecord> accept_offsets(const Request&, Reason& reason, bool is_merged,
-                                                  Instant now) const;
-  // Puts what is in the log among the group's offsets (offset_writes.h).
-  template <class Put>
-  void take_written(const PendingWrite&, const Outcome&, std::vector<NewOffset>&, Instant now,
-                    Put put);
-  bool is_metadata_too_long(const std::string& metadata) const;
-  // See offset_answers.h.
-  bool merges_answers(bool is_nothing_refused) const {
-    return !is_nothing_refused || !era_.has_new_group_coordinator;
-  }
-  int offset_value_version() const;
-  protocol::OffsetFetchResponse::OffsetFetchResponseGroup fetch_group(
-      const protocol::OffsetFetchRequest::OffsetFetchRequestGroup&, protocol::ErrorCode available,
-      bool require_stable, const TopicIds* topic_ids) const;
-  bool is_unstable(const std::string& group_id, const Group&, const TopicPartition&) const;
-  void answer_fetch(WaitingFetch fetch);
-  protocol::DescribeGroupsResponse::DescribedGroup describe(const std::string& group_id,
-                                                            int api_version) const;
-  void answer_deletion(std::uint64_t deletion_id);
-  // From now on only readers of its offsets find the group. Adds its own tombstones.
-  GroupSnapshot delete_group(Group&, std::vector<protocol::NewRecord>& tombstones, Instant now);
-  // The tombstones are replicated, or could not be written.
-  void end_deletion(const GroupSnapshot& before, protocol::ErrorCode);
-  // The partitions that need a tombstone when their offsets go.
-  std::set<TopicPartition> partitions_in_log(const Group&) const;
-  void delete_offsets(PendingWrite, std::vector<protocol::NewRecord> tombstones, Instant now);
-  void forget_offsets_of(const std::set<std::string>& topics, Instant now);
-  void remove_offsets(const std::string& group_id, const std::vector<TopicPartition>&, Instant now);
-  void end_if_unused(const std::string& group_id, Instant now);
-
-  // ---- time (expiration.cc)
-  void expire(Group& group, Instant now);
-  void expire_members(Group& group, Instant now);
-  void expire_sync(Group& group, Instant now);
-  void expire_offsets(std::int32_t partition, Shard& shard, Instant now);
+  void finish_write(std::uint64_t id, PendingWrite pending, const LogWriteOutcome& outcome,
+                    Instant now);
   void expire_answers(Instant now);
-  bool is_expired(const Group& group, const std::string& topic, const StoredOffset& offset,
-                  Instant now) const;
 
-  GroupSettings settings_;
-  Era era_;
-  Random random_;
-  TopicDirectory topics_;
-  std::shared_ptr<const security::Authorizer> authorizer_ =
-      std::make_shared<const security::Authorizer>();
-  std::map<std::int32_t, Shard> shards_;  // by partition of __consumer_offsets
-  std::uint64_t last_id_ = 0;
-  std::map<std::uint64_t, PendingWrite> pending_writes_;
-  std::map<std::uint64_t, PendingDeletion> pending_deletions_;
-  std::vector<WaitingFetch> waiting_fetches_;
-  std::vector<Reply> replies_;
-  std::vector<LogWrite> log_writes_;
-  std::vector<RequestContext> unanswered_;
+  GroupStore store_;
 };
 
 }  // namespace fencepost::minibroker

@@ -1,7 +1,7 @@
 // DescribeGroups and ListGroups.
 #include <algorithm>
 
-#include "minibroker/group/coordinator.h"
+#include "minibroker/group/admin.h"
 #include "minibroker/security/acl.h"
 #include "protocol/base/text.h"
 
@@ -28,25 +28,26 @@ bool passes(const std::vector<std::string>& filter, std::string_view value) {
 
 }  // namespace
 
-void GroupCoordinator::describe_groups(const RequestContext& context,
-                                       const protocol::DescribeGroupsRequest& request,
-                                       DescribeGroupsResponse refused) {
+void GroupAdmin::describe_groups(const RequestContext& context,
+                                 const protocol::DescribeGroupsRequest& request,
+                                 DescribeGroupsResponse refused) {
   for (const std::string& group_id : request.groups)
     refused.groups.push_back(describe(group_id, context.api_version));
   if (request.include_authorized_operations)
     for (auto& group : refused.groups)
       if (group.error_code == ErrorCode::none)
-        group.authorized_operations = security::all_operations(security::ResourceType::group, era_);
-  reply(context, refused);
+        group.authorized_operations =
+            security::all_operations(security::ResourceType::group, store_.era);
+  store_.reply(context, refused);
 }
 
-DescribeGroupsResponse::DescribedGroup GroupCoordinator::describe(const std::string& group_id,
-                                                                  int api_version) const {
+DescribeGroupsResponse::DescribedGroup GroupAdmin::describe(const std::string& group_id,
+                                                            int api_version) const {
   DescribeGroupsResponse::DescribedGroup described;
   described.group_id = group_id;
-  described.error_code = availability(group_id);
+  described.error_code = store_.availability(group_id);
   if (described.error_code != ErrorCode::none) return described;
-  const Group* group = find_group(group_id);
+  const Group* group = store_.find_group(group_id);
   const bool is_consumer_group = group != nullptr && group->consumer.has_value();
   if (group == nullptr || is_consumer_group) {
     described.group_state = unknown_group_state;
@@ -71,19 +72,18 @@ DescribeGroupsResponse::DescribedGroup GroupCoordinator::describe(const std::str
     member.client_host = it.client_host;
     if (is_stable) member.member_metadata = it.metadata_of(protocol_name);
     // The new coordinator shows the assignment of the generation before until there is another.
-    if (is_stable || era_.has_new_group_coordinator) member.member_assignment = it.assignment;
+    if (is_stable || store_.era.has_new_group_coordinator) member.member_assignment = it.assignment;
   }
   return described;
 }
 
-void GroupCoordinator::list_groups(const RequestContext& context,
-                                   const ListGroupsRequest& request) {
+void GroupAdmin::list_groups(const RequestContext& context, const ListGroupsRequest& request) {
   ListGroupsResponse response;
   std::vector<std::string> states = request.states_filter;
-  if (era_.has_new_group_coordinator)
+  if (store_.era.has_new_group_coordinator)
     for (std::string& state : states) state = std::string(trimmed(state));
   std::map<std::string, ListGroupsResponse::ListedGroup> by_id;
-  for (const auto& [partition, shard] : shards_) {
+  for (const auto& [partition, shard] : store_.shards) {
     if (shard.is_loading) response.error_code = ErrorCode::coordinator_load_in_progress;
     for (const auto& [group_id, group] : shard.groups) {
       if (group.is_deleted) continue;
@@ -102,10 +102,11 @@ void GroupCoordinator::list_groups(const RequestContext& context,
     }
   }
   // The old coordinator lists what it has loaded, the new one lists nothing until all is loaded.
-  const bool is_listed = response.error_code == ErrorCode::none || !era_.has_new_group_coordinator;
+  const bool is_listed =
+      response.error_code == ErrorCode::none || !store_.era.has_new_group_coordinator;
   if (is_listed)
     for (auto& [group_id, listed] : by_id) response.groups.push_back(std::move(listed));
-  reply(context, response);
+  store_.reply(context, response);
 }
 
 }  // namespace fencepost::minibroker

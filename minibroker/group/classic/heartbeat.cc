@@ -1,26 +1,28 @@
 // Heartbeat: a member says that it lives and learns of a rebalance.
-#include "minibroker/group/coordinator.h"
+#include "minibroker/group/classic/classic_groups.h"
+#include "minibroker/group/consumer/consumer_groups.h"
 
 namespace fencepost::minibroker {
 
 using protocol::ErrorCode;
 
-void GroupCoordinator::heartbeat(const RequestContext& context,
-                                 const protocol::HeartbeatRequest& request, Instant now) {
+void ClassicGroups::heartbeat(const RequestContext& context,
+                              const protocol::HeartbeatRequest& request, Instant now) {
   protocol::HeartbeatResponse response;
-  response.error_code = beat(find_group(request.group_id), request, now);
-  reply(context, response);
+  response.error_code = beat(store_.find_group(request.group_id), request, now);
+  store_.reply(context, response);
 }
 
-ErrorCode GroupCoordinator::beat(Group* group, const protocol::HeartbeatRequest& request,
-                                 Instant now) {
+ErrorCode ClassicGroups::beat(Group* group, const protocol::HeartbeatRequest& request,
+                              Instant now) {
   if (request.group_id.empty()) return ErrorCode::invalid_group_id;
-  const ErrorCode available = availability(request.group_id);
+  const ErrorCode available = store_.availability(request.group_id);
   // Nobody's session is counted while the coordinator loads: the member may go on.
   if (available == ErrorCode::coordinator_load_in_progress) return ErrorCode::none;
   if (available != ErrorCode::none) return available;
   if (group == nullptr) return ErrorCode::unknown_member_id;
-  if (group->consumer.has_value()) return beat_classic_member(*group, request, now);
+  if (group->consumer.has_value())
+    return ConsumerGroups(store_).beat_classic_member(*group, request, now);
   ClassicGroup& classic = group->classic;
   const ErrorCode member = classic.check_member(request.member_id, request.group_instance_id);
   if (member != ErrorCode::none) return member;

@@ -2,8 +2,9 @@
 #include <algorithm>
 
 #include "minibroker/broker/log_errors.h"
+#include "minibroker/group/classic/classic_groups.h"
+#include "minibroker/group/consumer/consumer_groups.h"
 #include "minibroker/group/consumer/conversion.h"
-#include "minibroker/group/coordinator.h"
 #include "minibroker/group/group_log.h"
 
 namespace fencepost::minibroker {
@@ -61,23 +62,24 @@ JoinGroupResponse joined(const ClassicGroup& group, const std::string& member_id
 
 }  // namespace
 
-void GroupCoordinator::join_group(const RequestContext& context, const JoinGroupRequest& request,
-                                  Instant now) {
+void ClassicGroups::join_group(const RequestContext& context, const JoinGroupRequest& request,
+                               Instant now) {
   const ErrorCode error = check_join(request);
   if (error != ErrorCode::none) return refuse_join(context, request.member_id, error);
-  Group* known = find_group(request.group_id);
+  Group* known = store_.find_group(request.group_id);
   if (known != nullptr && known->consumer.has_value()) {
-    if (!known->consumer->is_empty()) return join_consumer_group(*known, context, request, now);
+    if (!known->consumer->is_empty())
+      return ConsumerGroups(store_).join_consumer_group(*known, context, request, now);
     if (!request.member_id.empty())
       return refuse_join(context, request.member_id, ErrorCode::unknown_member_id);
-    end_empty_consumer_group(*known, now);
+    ConsumerGroups(store_).end_empty_consumer_group(*known, now);
     known = nullptr;
   }
   const bool is_new_group = known == nullptr;
   if (is_new_group && !request.member_id.empty())
     return refuse_join(context, request.member_id, ErrorCode::unknown_member_id);
 
-  Group& group = get_or_create_group(request.group_id, now);
+  Group& group = store_.get_or_create_group(request.group_id, now);
   if (!accepts(group.classic, request.member_id)) {
     group.classic.remove_member(request.member_id);
     refuse_join(context, "", ErrorCode::group_max_size_reached);
@@ -86,24 +88,24 @@ void GroupCoordinator::join_group(const RequestContext& context, const JoinGroup
   } else {
     join_known_member(group, context, request, now);
   }
-  if (is_new_group && era_.has_new_group_coordinator)
-    write({partition_of(request.group_id), request.group_id, GroupCreated{}},
-          {new_group_record(group.classic, now)}, now);
+  if (is_new_group && store_.era.has_new_group_coordinator)
+    store_.write({store_.partition_of(request.group_id), request.group_id, GroupCreated{}},
+                 {new_group_record(group.classic, now)}, now);
 }
 
-ErrorCode GroupCoordinator::check_join(const JoinGroupRequest& request) const {
+ErrorCode ClassicGroups::check_join(const JoinGroupRequest& request) const {
   if (request.group_id.empty()) return ErrorCode::invalid_group_id;
   const Duration session_timeout = milliseconds(request.session_timeout_ms);
-  const bool is_in_range = session_timeout >= settings_.min_session_timeout &&
-                           session_timeout <= settings_.max_session_timeout;
+  const bool is_in_range = session_timeout >= store_.settings.min_session_timeout &&
+                           session_timeout <= store_.settings.max_session_timeout;
   const ErrorCode range = is_in_range ? ErrorCode::none : ErrorCode::invalid_session_timeout;
-  const ErrorCode available = availability(request.group_id);
-  if (era_.has_new_group_coordinator) return range != ErrorCode::none ? range : available;
+  const ErrorCode available = store_.availability(request.group_id);
+  if (store_.era.has_new_group_coordinator) return range != ErrorCode::none ? range : available;
   return available != ErrorCode::none ? available : range;
 }
 
-bool GroupCoordinator::accepts(const ClassicGroup& group, const std::string& member_id) const {
-  const std::size_t size_max = static_cast<std::size_t>(settings_.max_size);
+bool ClassicGroups::accepts(const ClassicGroup& group, const std::string& member_id) const {
+  const std::size_t size_max = static_cast<std::size_t>(store_.settings.max_size);
   const ClassicMember* member = group.find_member(member_id);
   switch (group.state()) {
     case ClassicGroupState::empty:
@@ -119,8 +121,8 @@ bool GroupCoordinator::accepts(const ClassicGroup& group, const std::string& mem
   return false;
 }
 
-void GroupCoordinator::join_new_member(Group& group, const RequestContext& context,
-                                       const JoinGroupRequest& request, Instant now) {
+void ClassicGroups::join_new_member(Group& group, const RequestContext& context,
+                                    const JoinGroupRequest& request, Instant now) {
   ClassicGroup& classic = group.classic;
   ClassicMember member = make_member(context, request, "");
   if (!classic.supports_protocols(request.protocol_type, member.protocols))
@@ -138,8 +140,8 @@ void GroupCoordinator::join_new_member(Group& group, const RequestContext& conte
   refuse_join(context, member.member_id, ErrorCode::member_id_required);
 }
 
-void GroupCoordinator::join_known_member(Group& group, const RequestContext& context,
-                                         const JoinGroupRequest& request, Instant now) {
+void ClassicGroups::join_known_member(Group& group, const RequestContext& context,
+                                      const JoinGroupRequest& request, Instant now) {
   ClassicGroup& classic = group.classic;
   ClassicMember joining = make_member(context, request, request.member_id);
   if (!classic.supports_protocols(request.protocol_type, joining.protocols))
@@ -171,9 +173,9 @@ void GroupCoordinator::join_known_member(Group& group, const RequestContext& con
   rejoin_member(group, member, context, request, now);
 }
 
-void GroupCoordinator::rejoin_member(Group& group, ClassicMember& member,
-                                     const RequestContext& context, const JoinGroupRequest& request,
-                                     Instant now) {
+void ClassicGroups::rejoin_member(Group& group, ClassicMember& member,
+                                  const RequestContext& context, const JoinGroupRequest& request,
+                                  Instant now) {
   const ClassicMember update = make_member(context, request, member.member_id);
   member.protocols = update.protocols;
   member.session_timeout = update.session_timeout;
@@ -182,8 +184,8 @@ void GroupCoordinator::rejoin_member(Group& group, ClassicMember& member,
   prepare_rebalance_or_complete_join(group, now);
 }
 
-void GroupCoordinator::add_member(Group& group, ClassicMember member,
-                                  const std::string& protocol_type, Instant now) {
+void ClassicGroups::add_member(Group& group, ClassicMember member, const std::string& protocol_type,
+                               Instant now) {
   member.is_new = true;
   member.session_deadline = now + new_join_timeout;
   group.classic.add_member(std::move(member), protocol_type);
@@ -192,14 +194,14 @@ void GroupCoordinator::add_member(Group& group, ClassicMember member,
   prepare_rebalance_or_complete_join(group, now);
 }
 
-void GroupCoordinator::replace_static_member(Group& group, ClassicMember& member,
-                                             ClassicMember replacement, Instant now) {
+void ClassicGroups::replace_static_member(Group& group, ClassicMember& member,
+                                          ClassicMember replacement, Instant now) {
   ClassicGroup& classic = group.classic;
   const ClassicMember before = member;
   const std::optional<std::string> leader_before = classic.leader();
   // For brokers that do not write the new name. In its first round a group has nothing to write.
   std::optional<protocol::NewRecord> record_before;
-  if (era_.has(Defect::static_member_not_written) && classic.is_in(ClassicGroupState::stable))
+  if (store_.era.has(Defect::static_member_not_written) && classic.is_in(ClassicGroupState::stable))
     record_before = group_record(classic, assignments_of(classic), now);
   // Whoever used the old member id is fenced from here on.
   if (member.waiting_join.has_value())
@@ -209,7 +211,7 @@ void GroupCoordinator::replace_static_member(Group& group, ClassicMember& member
   classic.rename_member(before.member_id, replacement.member_id);
   member.waiting_sync.reset();
   // For the new coordinator it is another member, whose join may wait for ever.
-  if (era_.has_new_group_coordinator) member.is_new = false;
+  if (store_.era.has_new_group_coordinator) member.is_new = false;
   // The session that begins here still has the old length; what the member asks for counts from its
   // first heartbeat on.
   reset_session(member, now);
@@ -218,7 +220,7 @@ void GroupCoordinator::replace_static_member(Group& group, ClassicMember& member
   member.rebalance_timeout = replacement.rebalance_timeout;
   member.waiting_join = replacement.waiting_join;
 
-  const bool keeps_protocol = classic.protocol_name() == classic.select_protocol(era_);
+  const bool keeps_protocol = classic.protocol_name() == classic.select_protocol(store_.era);
   if (!classic.is_in(ClassicGroupState::stable) || !keeps_protocol)
     return prepare_rebalance_or_complete_join(group, now);
   // No rebalance: the assignment stays. The new member id has to be in the log before it is given
@@ -227,15 +229,15 @@ void GroupCoordinator::replace_static_member(Group& group, ClassicMember& member
   StaticMemberRenamed reason{*replacement.waiting_join, before, member.member_id, leader_before};
   reason.before.waiting_join.reset();
   reason.before.waiting_sync.reset();
-  write({partition_of(classic.group_id()), classic.group_id(), std::move(reason)},
-        {record_before ? *record_before : group_record(classic, assignments_of(classic), now)},
-        now);
+  store_.write(
+      {store_.partition_of(classic.group_id()), classic.group_id(), std::move(reason)},
+      {record_before ? *record_before : group_record(classic, assignments_of(classic), now)}, now);
 }
 
-void GroupCoordinator::finish(const PendingWrite& pending, StaticMemberRenamed& reason,
-                              const Outcome& outcome, Instant now) {
+void ClassicGroups::finish(const PendingWrite& pending, StaticMemberRenamed& reason,
+                           const LogWriteOutcome& outcome, Instant now) {
   if (pending.is_answered) return;  // the name was taken back then
-  Group* group = find_group(pending.group_id);
+  Group* group = store_.find_group(pending.group_id);
   if (group == nullptr) return refuse_join(reason.request, "", ErrorCode::not_coordinator);
   ClassicGroup& classic = group->classic;
   ClassicMember* member = classic.find_member(reason.new_member_id);
@@ -250,7 +252,7 @@ void GroupCoordinator::finish(const PendingWrite& pending, StaticMemberRenamed& 
     JoinGroupResponse response = joined(classic, "");
     response.leader = reason.leader_before.value_or("");
     response.error_code = coordinator_write_error(outcome.error);
-    return reply(reason.request, response);
+    return store_.reply(reason.request, response);
   }
   JoinGroupResponse response = joined(classic, reason.new_member_id);
   if (reason.request.api_version >= first_version_with_skip_assignment) {
@@ -260,25 +262,25 @@ void GroupCoordinator::finish(const PendingWrite& pending, StaticMemberRenamed& 
     // Told that it leads, an old client would assign again; as a follower it only fetches.
     response.leader = reason.leader_before.value_or("");
   }
-  reply(reason.request, response);
+  store_.reply(reason.request, response);
 }
 
-void GroupCoordinator::finish(const PendingWrite& pending, GroupCreated&, const Outcome& outcome,
-                              Instant) {
+void ClassicGroups::finish(const PendingWrite& pending, GroupCreated&,
+                           const LogWriteOutcome& outcome, Instant) {
   if (outcome.error == ErrorCode::none || is_still_in_log(outcome.error)) return;
-  Group* group = find_group(pending.group_id);
+  Group* group = store_.find_group(pending.group_id);
   if (group == nullptr) return;
   for (const ClassicMember& it : group->classic.members())
     if (it.waiting_join.has_value())
       refuse_join(*it.waiting_join, "", coordinator_write_error(outcome.error));
   group->classic = ClassicGroup(pending.group_id, Instant{});
-  forget_if_unused(pending.group_id);
+  store_.forget_if_unused(pending.group_id);
 }
 
-std::string GroupCoordinator::new_member_id(const std::string& prefix) {
+std::string ClassicGroups::new_member_id(const std::string& prefix) {
   // A random UUID (version 4) in Java's form.
-  std::uint64_t high = (random_.next() & ~std::uint64_t{0xf000}) | 0x4000;
-  std::uint64_t low = (random_.next() & 0x3fffffffffffffffU) | 0x8000000000000000U;
+  std::uint64_t high = (store_.random.next() & ~std::uint64_t{0xf000}) | 0x4000;
+  std::uint64_t low = (store_.random.next() & 0x3fffffffffffffffU) | 0x8000000000000000U;
   constexpr char digits[] = "0123456789abcdef";
   std::string text;
   for (int i = 0; i < 32; ++i) {
@@ -292,22 +294,22 @@ std::string GroupCoordinator::new_member_id(const std::string& prefix) {
   return prefix.substr(0, prefix_bytes_max) + "-" + text;
 }
 
-void GroupCoordinator::refuse_join(const RequestContext& context, const std::string& member_id,
-                                   ErrorCode error) {
+void ClassicGroups::refuse_join(const RequestContext& context, const std::string& member_id,
+                                ErrorCode error) {
   JoinGroupResponse response;
   response.error_code = error;
   response.member_id = member_id;
   if (context.api_version >= first_version_with_null_protocol)
     response.protocol_name = std::nullopt;
-  reply(context, response);
+  store_.reply(context, response);
 }
 
-void GroupCoordinator::answer_join(const ClassicGroup& group, const RequestContext& context,
-                                   const std::string& member_id) {
+void ClassicGroups::answer_join(const ClassicGroup& group, const RequestContext& context,
+                                const std::string& member_id) {
   JoinGroupResponse response = joined(group, member_id);
   if (group.is_leader(member_id) && !group.is_in(ClassicGroupState::stable))
     response.members = members_for_leader(group);
-  reply(context, response);
+  store_.reply(context, response);
 }
 
 }  // namespace fencepost::minibroker

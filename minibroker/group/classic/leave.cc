@@ -1,5 +1,6 @@
 // LeaveGroup: members leave by member id, or are removed by their instance id (KIP-345).
-#include "minibroker/group/coordinator.h"
+#include "minibroker/group/classic/classic_groups.h"
+#include "minibroker/group/consumer/consumer_groups.h"
 
 namespace fencepost::minibroker {
 
@@ -20,24 +21,24 @@ LeaveGroupResponse::MemberResponse answer_for(const LeaveGroupRequest::MemberIde
 
 }  // namespace
 
-void GroupCoordinator::leave_group(const RequestContext& context, const LeaveGroupRequest& request,
-                                   Instant now) {
+void ClassicGroups::leave_group(const RequestContext& context, const LeaveGroupRequest& request,
+                                Instant now) {
   std::vector<LeaveGroupRequest::MemberIdentity> members = request.members;
   if (context.api_version < first_leave_version_with_members) {
     members.resize(1);
     members[0].member_id = request.member_id;
   }
-  Group* group = find_group(request.group_id);
-  const bool is_led = availability(request.group_id) == ErrorCode::none;
+  Group* group = store_.find_group(request.group_id);
+  const bool is_led = store_.availability(request.group_id) == ErrorCode::none;
   if (is_led && group != nullptr && group->consumer.has_value())
-    return leave_consumer_group_as_classic(*group, context, members, now);
+    return ConsumerGroups(store_).leave_consumer_group_as_classic(*group, context, members, now);
   LeaveGroupResponse response;
-  response.error_code =
-      request.group_id.empty() ? ErrorCode::invalid_group_id : availability(request.group_id);
+  response.error_code = request.group_id.empty() ? ErrorCode::invalid_group_id
+                                                 : store_.availability(request.group_id);
   if (response.error_code == ErrorCode::none) {
     // Without an id that was handed out the old coordinator may end a round, but begins none.
     bool has_left = false;
-    bool begins_round = era_.has_new_group_coordinator;
+    bool begins_round = store_.era.has_new_group_coordinator;
     for (const LeaveGroupRequest::MemberIdentity& it : members) {
       const bool is_member =
           group != nullptr && group->classic.pending_members.count(it.member_id) == 0;
@@ -56,11 +57,11 @@ void GroupCoordinator::leave_group(const RequestContext& context, const LeaveGro
     if (!response.members.empty()) response.error_code = response.members[0].error_code;
     response.members.clear();
   }
-  reply(context, response);
+  store_.reply(context, response);
 }
 
-ErrorCode GroupCoordinator::leave_member(Group& group,
-                                         const LeaveGroupRequest::MemberIdentity& member) {
+ErrorCode ClassicGroups::leave_member(Group& group,
+                                      const LeaveGroupRequest::MemberIdentity& member) {
   ClassicGroup& classic = group.classic;
   if (member.member_id.empty()) {
     // An administrator knows the instance id only.

@@ -2,14 +2,14 @@
 // ends with a new generation (CompletingRebalance, or Empty when nobody is left).
 #include <algorithm>
 
-#include "minibroker/group/coordinator.h"
+#include "minibroker/group/classic/classic_groups.h"
 #include "minibroker/group/group_log.h"
 
 namespace fencepost::minibroker {
 
 using protocol::ErrorCode;
 
-void GroupCoordinator::prepare_rebalance(Group& group, Instant now) {
+void ClassicGroups::prepare_rebalance(Group& group, Instant now) {
   ClassicGroup& classic = group.classic;
   if (classic.is_in(ClassicGroupState::completing_rebalance)) {
     for (ClassicMember& it : classic.members()) it.assignment = {};
@@ -22,8 +22,8 @@ void GroupCoordinator::prepare_rebalance(Group& group, Instant now) {
     // The group is new: more members are likely to come right after the first.
     classic.has_new_member_in_initial_delay = false;
     classic.initial_delay_left =
-        std::max(classic.rebalance_timeout() - settings_.initial_rebalance_delay, Duration{});
-    classic.join_deadline = now + settings_.initial_rebalance_delay;
+        std::max(classic.rebalance_timeout() - store_.settings.initial_rebalance_delay, Duration{});
+    classic.join_deadline = now + store_.settings.initial_rebalance_delay;
     return;
   }
   classic.initial_delay_left.reset();
@@ -34,7 +34,7 @@ void GroupCoordinator::prepare_rebalance(Group& group, Instant now) {
   }
 }
 
-void GroupCoordinator::prepare_rebalance_or_complete_join(Group& group, Instant now) {
+void ClassicGroups::prepare_rebalance_or_complete_join(Group& group, Instant now) {
   if (group.classic.can_rebalance()) {
     prepare_rebalance(group, now);
   } else {
@@ -42,14 +42,14 @@ void GroupCoordinator::prepare_rebalance_or_complete_join(Group& group, Instant 
   }
 }
 
-void GroupCoordinator::maybe_complete_join(Group& group, Instant now) {
+void ClassicGroups::maybe_complete_join(Group& group, Instant now) {
   // The first round of a group always takes its whole delay.
   if (group.classic.is_in(ClassicGroupState::preparing_rebalance) &&
       !group.classic.initial_delay_left.has_value() && group.classic.have_all_joined())
     complete_join(group, now);
 }
 
-void GroupCoordinator::end_initial_delay(Group& group, Instant now) {
+void ClassicGroups::end_initial_delay(Group& group, Instant now) {
   ClassicGroup& classic = group.classic;
   CHECK(classic.initial_delay_left.has_value());
   const Duration left = *classic.initial_delay_left;
@@ -57,13 +57,13 @@ void GroupCoordinator::end_initial_delay(Group& group, Instant now) {
     complete_join(group, now);
     return;
   }
-  const Duration delay = std::min(settings_.initial_rebalance_delay, left);
+  const Duration delay = std::min(store_.settings.initial_rebalance_delay, left);
   classic.has_new_member_in_initial_delay = false;
   classic.initial_delay_left = left - delay;
   classic.join_deadline = now + delay;
 }
 
-void GroupCoordinator::complete_join(Group& group, Instant now) {
+void ClassicGroups::complete_join(Group& group, Instant now) {
   ClassicGroup& classic = group.classic;
   classic.join_deadline.reset();
   // Static members keep their place: they are expected to come back within the session timeout.
@@ -78,10 +78,11 @@ void GroupCoordinator::complete_join(Group& group, Instant now) {
     return;
   }
   classic.initial_delay_left.reset();
-  classic.begin_next_generation(era_, now);
+  classic.begin_next_generation(store_.era, now);
   if (classic.members().empty()) {
-    write({partition_of(classic.group_id()), classic.group_id(), EmptyGenerationWritten{}},
-          {group_record(classic, {}, now)}, now);
+    store_.write(
+        {store_.partition_of(classic.group_id()), classic.group_id(), EmptyGenerationWritten{}},
+        {group_record(classic, {}, now)}, now);
     return;
   }
   for (ClassicMember& it : classic.members()) {
@@ -94,24 +95,24 @@ void GroupCoordinator::complete_join(Group& group, Instant now) {
   classic.sync_deadline = now + classic.rebalance_timeout();
 }
 
-void GroupCoordinator::finish(const PendingWrite&, EmptyGenerationWritten&, const Outcome&,
-                              Instant) {
+void ClassicGroups::finish(const PendingWrite&, EmptyGenerationWritten&, const LogWriteOutcome&,
+                           Instant) {
   // Nobody waits. If it failed, the log holds the generation before, whose members are gone: they
   // expire after a fail-over.
 }
 
-void GroupCoordinator::remove_member(Group& group, const std::string& member_id) {
+void ClassicGroups::remove_member(Group& group, const std::string& member_id) {
   ClassicMember* member = group.classic.find_member(member_id);
   CHECK(member != nullptr);
   // A client that still listens joins again. One that waits for its assignment is never answered,
   // as in Kafka.
   if (member->waiting_join.has_value())
     refuse_join(*member->waiting_join, "", ErrorCode::unknown_member_id);
-  if (member->waiting_sync.has_value()) unanswered_.push_back(*member->waiting_sync);
+  if (member->waiting_sync.has_value()) store_.unanswered.push_back(*member->waiting_sync);
   group.classic.remove_member(member_id);
 }
 
-void GroupCoordinator::reset_session(ClassicMember& member, Instant now) {
+void ClassicGroups::reset_session(ClassicMember& member, Instant now) {
   member.session_deadline = now + member.session_timeout;
 }
 

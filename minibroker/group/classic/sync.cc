@@ -1,7 +1,8 @@
 // SyncGroup: the leader hands in the assignment, everybody else waits for it. It counts when its
 // record is replicated.
 #include "minibroker/broker/log_errors.h"
-#include "minibroker/group/coordinator.h"
+#include "minibroker/group/classic/classic_groups.h"
+#include "minibroker/group/consumer/consumer_groups.h"
 #include "minibroker/group/group_log.h"
 
 namespace fencepost::minibroker {
@@ -19,17 +20,17 @@ bool differs(const std::optional<std::string>& given, const std::optional<std::s
 
 }  // namespace
 
-void GroupCoordinator::sync_group(const RequestContext& context, const SyncGroupRequest& request,
-                                  Instant now) {
-  Group* group = find_group(request.group_id);
-  const bool is_led = availability(request.group_id) == ErrorCode::none;
+void ClassicGroups::sync_group(const RequestContext& context, const SyncGroupRequest& request,
+                               Instant now) {
+  Group* group = store_.find_group(request.group_id);
+  const bool is_led = store_.availability(request.group_id) == ErrorCode::none;
   if (is_led && group != nullptr && group->consumer.has_value() && !group->consumer->is_empty())
-    return sync_consumer_group(*group, context, request, now);
+    return ConsumerGroups(store_).sync_consumer_group(*group, context, request, now);
   const ErrorCode error = check_sync(group, request);
   if (error != ErrorCode::none) {
     SyncGroupResponse response;
     response.error_code = error;
-    return reply(context, response);
+    return store_.reply(context, response);
   }
   ClassicGroup& classic = group->classic;
   ClassicMember& member = *classic.find_member(request.member_id);
@@ -41,14 +42,14 @@ void GroupCoordinator::sync_group(const RequestContext& context, const SyncGroup
   }
   member_has_synced(classic, request.member_id);
   answer_sync(classic, context, ErrorCode::none, member.assignment);
-  if (!era_.has_new_group_coordinator) reset_session(member, now);
+  if (!store_.era.has_new_group_coordinator) reset_session(member, now);
 }
 
-ErrorCode GroupCoordinator::check_sync(const Group* group, const SyncGroupRequest& request) const {
+ErrorCode ClassicGroups::check_sync(const Group* group, const SyncGroupRequest& request) const {
   if (request.group_id.empty()) return ErrorCode::invalid_group_id;
-  const ErrorCode available = availability(request.group_id);
+  const ErrorCode available = store_.availability(request.group_id);
   // The old coordinator sends its members into a rebalance, which finds it loaded.
-  if (available == ErrorCode::coordinator_load_in_progress && !era_.has_new_group_coordinator)
+  if (available == ErrorCode::coordinator_load_in_progress && !store_.era.has_new_group_coordinator)
     return ErrorCode::rebalance_in_progress;
   if (available != ErrorCode::none) return available;
   if (group == nullptr || group->consumer.has_value()) return ErrorCode::unknown_member_id;
@@ -71,8 +72,7 @@ ErrorCode GroupCoordinator::check_sync(const Group* group, const SyncGroupReques
   return ErrorCode::none;
 }
 
-void GroupCoordinator::write_assignment(Group& group, const SyncGroupRequest& request,
-                                        Instant now) {
+void ClassicGroups::write_assignment(Group& group, const SyncGroupRequest& request, Instant now) {
   AssignmentWritten reason;
   reason.generation = request.generation_id;
   // A member that the leader left out has nothing to do.
@@ -82,13 +82,13 @@ void GroupCoordinator::write_assignment(Group& group, const SyncGroupRequest& re
     if (found != reason.assignments.end()) found->second = it.assignment;
   }
   protocol::NewRecord record = group_record(group.classic, reason.assignments, now);
-  write({partition_of(request.group_id), request.group_id, std::move(reason)}, {std::move(record)},
-        now);
+  store_.write({store_.partition_of(request.group_id), request.group_id, std::move(reason)},
+               {std::move(record)}, now);
 }
 
-void GroupCoordinator::finish(const PendingWrite& pending, AssignmentWritten& reason,
-                              const Outcome& outcome, Instant now) {
-  Group* group = find_group(pending.group_id);
+void ClassicGroups::finish(const PendingWrite& pending, AssignmentWritten& reason,
+                           const LogWriteOutcome& outcome, Instant now) {
+  Group* group = store_.find_group(pending.group_id);
   if (group == nullptr || pending.is_answered) return;
   ClassicGroup& classic = group->classic;
   // Another member may have joined meanwhile: then this round is over already.
@@ -105,8 +105,8 @@ void GroupCoordinator::finish(const PendingWrite& pending, AssignmentWritten& re
   classic.transition_to(ClassicGroupState::stable, now);
 }
 
-void GroupCoordinator::answer_sync(const ClassicGroup& group, const RequestContext& context,
-                                   ErrorCode error, const SharedBytes& assignment) {
+void ClassicGroups::answer_sync(const ClassicGroup& group, const RequestContext& context,
+                                ErrorCode error, const SharedBytes& assignment) {
   SyncGroupResponse response;
   response.error_code = error;
   response.assignment = assignment;
@@ -114,10 +114,10 @@ void GroupCoordinator::answer_sync(const ClassicGroup& group, const RequestConte
     response.protocol_type = group.protocol_type();
     response.protocol_name = group.protocol_name();
   }
-  reply(context, response);
+  store_.reply(context, response);
 }
 
-void GroupCoordinator::answer_waiting_syncs(ClassicGroup& group, ErrorCode error, Instant now) {
+void ClassicGroups::answer_waiting_syncs(ClassicGroup& group, ErrorCode error, Instant now) {
   for (ClassicMember& it : group.members()) {
     if (!it.waiting_sync.has_value()) continue;
     answer_sync(group, *it.waiting_sync, error, it.assignment);
@@ -126,7 +126,7 @@ void GroupCoordinator::answer_waiting_syncs(ClassicGroup& group, ErrorCode error
   }
 }
 
-void GroupCoordinator::answer_waiting_members(ClassicGroup& group, ErrorCode error) {
+void ClassicGroups::answer_waiting_members(ClassicGroup& group, ErrorCode error) {
   for (ClassicMember& it : group.members()) {
     if (it.waiting_join.has_value()) refuse_join(*it.waiting_join, it.member_id, error);
     if (it.waiting_sync.has_value()) answer_sync(group, *it.waiting_sync, error, {});
@@ -135,7 +135,7 @@ void GroupCoordinator::answer_waiting_members(ClassicGroup& group, ErrorCode err
   }
 }
 
-void GroupCoordinator::member_has_synced(ClassicGroup& group, const std::string& member_id) {
+void ClassicGroups::member_has_synced(ClassicGroup& group, const std::string& member_id) {
   group.pending_sync_members.erase(member_id);
   if (group.pending_sync_members.empty()) group.sync_deadline.reset();
 }

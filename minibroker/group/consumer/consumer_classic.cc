@@ -2,9 +2,10 @@
 // JoinGroup, SyncGroup, Heartbeat and LeaveGroup, and are assigned by the group's assignor.
 #include <algorithm>
 
+#include "minibroker/group/classic/classic_groups.h"
+#include "minibroker/group/consumer/consumer_groups.h"
 #include "minibroker/group/consumer/consumer_step.h"
 #include "minibroker/group/consumer/conversion.h"
-#include "minibroker/group/coordinator.h"
 
 namespace fencepost::minibroker {
 
@@ -56,10 +57,10 @@ ConsumerMember updated(const ConsumerMember& member, const JoinGroupRequest& req
 
 }  // namespace
 
-void GroupCoordinator::join_consumer_group(Group& group, const RequestContext& context,
-                                           const JoinGroupRequest& request, Instant now) {
-  if (settings_.consumer.migration_policy == MigrationPolicy::disabled)
-    return refuse_join(context, "", ErrorCode::inconsistent_group_protocol);
+void ConsumerGroups::join_consumer_group(Group& group, const RequestContext& context,
+                                         const JoinGroupRequest& request, Instant now) {
+  if (store_.settings.consumer.migration_policy == MigrationPolicy::disabled)
+    return ClassicGroups(store_).refuse_join(context, "", ErrorCode::inconsistent_group_protocol);
   const bool is_unknown = request.member_id.empty();
   const std::string member_id = is_unknown ? new_uuid() : request.member_id;
   ConsumerStep step = begin_step(*group.consumer, now);
@@ -68,18 +69,20 @@ void GroupCoordinator::join_consumer_group(Group& group, const RequestContext& c
   for (const auto& it : request.protocols) names.insert(it.name);
   if (!group.consumer->supports_classic_protocols(request.protocol_type, names))
     step.refuse(ErrorCode::inconsistent_group_protocol, "");
-  if (step.refusal.has_value()) return refuse_join(context, "", step.refusal->error);
+  if (step.refusal.has_value())
+    return ClassicGroups(store_).refuse_join(context, "", step.refusal->error);
   if (is_unknown && !request.group_instance_id.has_value() &&
       context.api_version >= first_version_with_known_member_id)
-    return refuse_join(context, member_id, ErrorCode::member_id_required);
+    return ClassicGroups(store_).refuse_join(context, member_id, ErrorCode::member_id_required);
 
   const bool may_join = !request.group_instance_id.has_value() || is_unknown;
   const ConsumerMember before = step.find_or_create(
       {member_id, -1, request.group_instance_id, may_join, true}, OwnedPartitions{});
-  if (step.refusal.has_value()) return refuse_join(context, "", step.refusal->error);
+  if (step.refusal.has_value())
+    return ClassicGroups(store_).refuse_join(context, "", step.refusal->error);
   const auto subscription = embedded_subscription(request.protocols.front().metadata);
   if (!subscription.has_value())
-    return refuse_join(context, "", ErrorCode::inconsistent_group_protocol);
+    return ClassicGroups(store_).refuse_join(context, "", ErrorCode::inconsistent_group_protocol);
   ConsumerMember after = updated(before, request, *subscription, context);
   const bool has_names_changed = step.update_subscription(before, after);
   const bool has_changed = step.update_regex(before, after, is_resolving(request.group_id)) !=
@@ -90,10 +93,11 @@ void GroupCoordinator::join_consumer_group(Group& group, const RequestContext& c
 
   const ConsumerMember* replaced = group.consumer->find_static_member(request.group_instance_id);
   const bool downgrades =
-      replaced != nullptr && can_downgrade_with_replaced(*group.consumer, *replaced,
-                                                         settings_.consumer, settings_.max_size);
+      replaced != nullptr &&
+      can_downgrade_with_replaced(*group.consumer, *replaced, store_.settings.consumer,
+                                  store_.settings.max_size);
   const bool is_target_stale = group.consumer->assignment_epoch < step.group_epoch();
-  const OwnedPartitions owned = owned_partitions(*subscription, topics_);
+  const OwnedPartitions owned = owned_partitions(*subscription, store_.topics);
   if (!downgrades) {
     after = step.reconcile_member(after, step.update_target(before, after), has_changed, owned);
   } else if (!is_target_stale) {
@@ -113,13 +117,13 @@ void GroupCoordinator::join_consumer_group(Group& group, const RequestContext& c
   finish_step(request.group_id, step, {}, {context, response}, now);
 }
 
-void GroupCoordinator::sync_consumer_group(Group& group, const RequestContext& context,
-                                           const SyncGroupRequest& request, Instant now) {
+void ConsumerGroups::sync_consumer_group(Group& group, const RequestContext& context,
+                                         const SyncGroupRequest& request, Instant now) {
   const ConsumerGroup& consumer = *group.consumer;
   const auto refuse = [&](ErrorCode error) {
     protocol::SyncGroupResponse response;
     response.error_code = error;
-    reply(context, response);
+    store_.reply(context, response);
   };
   const ConsumerMember* member = nullptr;
   const ErrorCode error =
@@ -131,7 +135,7 @@ void GroupCoordinator::sync_consumer_group(Group& group, const RequestContext& c
       (request.protocol_type.has_value() && request.protocol_type != consumer_protocol_type) ||
       (request.protocol_name.has_value() && request.protocol_name != selected.name);
   if (differs) return refuse(ErrorCode::inconsistent_group_protocol);
-  if (epoch_to_join(consumer, era_) > member->member_epoch &&
+  if (epoch_to_join(consumer, store_.era) > member->member_epoch &&
       member->state != MemberState::unrevoked_partitions) {
     start_join_timer(group, *member, now);
     return refuse(ErrorCode::rebalance_in_progress);
@@ -143,13 +147,13 @@ void GroupCoordinator::sync_consumer_group(Group& group, const RequestContext& c
   response.protocol_type = request.protocol_type;
   response.protocol_name = request.protocol_name;
   response.assignment =
-      embedded_assignment(without_epochs(member->assigned), selected.metadata, topics_);
-  answer_after_writes(partition_of(request.group_id), {context, response}, now);
+      embedded_assignment(without_epochs(member->assigned), selected.metadata, store_.topics);
+  answer_after_writes(store_.partition_of(request.group_id), {context, response}, now);
 }
 
-ErrorCode GroupCoordinator::beat_classic_member(Group& group,
-                                                const protocol::HeartbeatRequest& request,
-                                                Instant now) {
+ErrorCode ConsumerGroups::beat_classic_member(Group& group,
+                                              const protocol::HeartbeatRequest& request,
+                                              Instant now) {
   const ConsumerGroup& consumer = *group.consumer;
   const ConsumerMember* member = nullptr;
   const ErrorCode error =
@@ -160,16 +164,16 @@ ErrorCode GroupCoordinator::beat_classic_member(Group& group,
                     now + milliseconds(member->classic->session_timeout_ms)});
   const bool can_go_on =
       member->state == MemberState::unreleased_partitions && !consumer.waits_for_others(*member);
-  if (member->member_epoch >= epoch_to_join(consumer, era_) && !can_go_on &&
+  if (member->member_epoch >= epoch_to_join(consumer, store_.era) && !can_go_on &&
       member->state != MemberState::unrevoked_partitions)
     return ErrorCode::none;
   start_join_timer(group, *member, now);
   return ErrorCode::rebalance_in_progress;
 }
 
-void GroupCoordinator::end_empty_consumer_group(Group& group, Instant now) {
+void ConsumerGroups::end_empty_consumer_group(Group& group, Instant now) {
   const std::string group_id = group.consumer->group_id();
-  GroupSnapshot before = snapshot(group_id);
+  GroupSnapshot before = store_.snapshot(group_id);
   std::vector<ConsumerChange> changes;
   add_group_tombstones(changes, *group.consumer);
   group.consumer.reset();
@@ -180,12 +184,12 @@ void GroupCoordinator::end_empty_consumer_group(Group& group, Instant now) {
   write_step(group_id, std::move(before), std::move(records), {}, now);
 }
 
-void GroupCoordinator::start_join_timer(Group& group, const ConsumerMember& member, Instant now) {
+void ConsumerGroups::start_join_timer(Group& group, const ConsumerMember& member, Instant now) {
   set_timer(group, {member.member_id, MemberTimer::join,
                     now + milliseconds(member.rebalance_timeout_ms), true});
 }
 
-void GroupCoordinator::leave_consumer_group_as_classic(
+void ConsumerGroups::leave_consumer_group_as_classic(
     Group& group, const RequestContext& context,
     const std::vector<LeaveGroupRequest::MemberIdentity>& members, Instant now) {
   std::vector<ConsumerMember> leaving;

@@ -1,5 +1,5 @@
 // ConsumerGroupDescribe: the group as its log has it.
-#include "minibroker/group/coordinator.h"
+#include "minibroker/group/consumer/consumer_groups.h"
 #include "minibroker/security/acl.h"
 
 namespace fencepost::minibroker {
@@ -50,9 +50,9 @@ ConsumerGroupDescribeResponse::Member described_member(const ConsumerGroup& grou
 
 }  // namespace
 
-const std::optional<ConsumerGroup>* GroupCoordinator::committed_consumer_group(
+const std::optional<ConsumerGroup>* ConsumerGroups::committed_consumer_group(
     const std::string& group_id) const {
-  for (const auto& [id, pending] : pending_writes_) {
+  for (const auto& [id, pending] : store_.pending_writes) {
     if (const auto* change = std::get_if<ConsumerGroupChanged>(&pending.reason);
         change != nullptr && pending.group_id == group_id)
       return change->before.existed ? &change->before.consumer : nullptr;
@@ -60,17 +60,18 @@ const std::optional<ConsumerGroup>* GroupCoordinator::committed_consumer_group(
       for (const GroupSnapshot& it : deletion->groups)
         if (it.classic.group_id() == group_id) return &it.consumer;
   }
-  const Group* group = find_group(group_id);
+  const Group* group = store_.find_group(group_id);
   return group == nullptr ? nullptr : &group->consumer;
 }
 
-void GroupCoordinator::consumer_group_describe(const RequestContext& context,
-                                               const ConsumerGroupDescribeRequest& request,
-                                               ConsumerGroupDescribeResponse refused) {
+void ConsumerGroups::consumer_group_describe(const RequestContext& context,
+                                             const ConsumerGroupDescribeRequest& request,
+                                             ConsumerGroupDescribeResponse refused) {
   for (const std::string& group_id : request.group_ids) {
     auto& described = refused.groups.emplace_back();
     described.group_id = group_id;
-    described.error_code = group_id.empty() ? ErrorCode::invalid_group_id : availability(group_id);
+    described.error_code =
+        group_id.empty() ? ErrorCode::invalid_group_id : store_.availability(group_id);
     if (described.error_code != ErrorCode::none) continue;
     const std::optional<ConsumerGroup>* known = committed_consumer_group(group_id);
     if (known == nullptr || !known->has_value()) {
@@ -83,15 +84,15 @@ void GroupCoordinator::consumer_group_describe(const RequestContext& context,
     described.group_state = to_string(group.state());
     described.group_epoch = group.group_epoch;
     described.assignment_epoch = group.assignment_epoch;
-    described.assignor_name =
-        group.preferred_assignor(nullptr, nullptr).value_or(settings_.consumer.assignors.front());
+    described.assignor_name = group.preferred_assignor(nullptr, nullptr)
+                                  .value_or(store_.settings.consumer.assignors.front());
     for (const ConsumerMember& it : group.members())
-      described.members.push_back(described_member(group, it, topics_));
+      described.members.push_back(described_member(group, it, store_.topics));
     if (request.include_authorized_operations)
       described.authorized_operations =
-          security::all_operations(security::ResourceType::group, era_);
+          security::all_operations(security::ResourceType::group, store_.era);
   }
-  reply(context, refused);
+  store_.reply(context, refused);
 }
 
 }  // namespace fencepost::minibroker

@@ -2,9 +2,10 @@
 // subscribes to and what it holds, learns what it should hold, and leaves.
 #include <algorithm>
 
+#include "minibroker/group/classic/classic_groups.h"
+#include "minibroker/group/consumer/consumer_groups.h"
 #include "minibroker/group/consumer/consumer_step.h"
 #include "minibroker/group/consumer/conversion.h"
-#include "minibroker/group/coordinator.h"
 #include "minibroker/group/group_log.h"
 
 namespace fencepost::minibroker {
@@ -98,18 +99,18 @@ ConsumerGroupHeartbeatResponse::Assignment to_wire(const EpochAssignment& assign
 
 }  // namespace
 
-void GroupCoordinator::consumer_group_heartbeat(const RequestContext& context,
-                                                const ConsumerGroupHeartbeatRequest& request,
-                                                Instant now) {
-  if (const auto refusal = check(request, context.api_version, settings_.consumer.assignors))
+void ConsumerGroups::consumer_group_heartbeat(const RequestContext& context,
+                                              const ConsumerGroupHeartbeatRequest& request,
+                                              Instant now) {
+  if (const auto refusal = check(request, context.api_version, store_.settings.consumer.assignors))
     return refuse_heartbeat(context, *refusal);
-  const ErrorCode available = availability(request.group_id);
+  const ErrorCode available = store_.availability(request.group_id);
   if (available != ErrorCode::none) return refuse_heartbeat(context, {available, {}});
   if (request.member_epoch < joining_member_epoch)
     return leave_consumer_group(context, request, now);
 
   const bool may_join = request.member_epoch == joining_member_epoch;
-  ConsumerGroup group(request.group_id, era_.paces_assignments ? 1 : 0);
+  ConsumerGroup group(request.group_id, store_.era.paces_assignments ? 1 : 0);
   GroupPreparation preparation;
   if (const auto refusal =
           prepare_consumer_group(request.group_id, may_join, group, preparation, now))
@@ -123,11 +124,11 @@ void GroupCoordinator::consumer_group_heartbeat(const RequestContext& context,
   finish_step(request.group_id, step, std::move(preparation.records), {context, response}, now);
 }
 
-std::optional<Refusal> GroupCoordinator::prepare_consumer_group(const std::string& group_id,
-                                                                bool may_join, ConsumerGroup& group,
-                                                                GroupPreparation& preparation,
-                                                                Instant now) {
-  Group* known = find_group(group_id);
+std::optional<Refusal> ConsumerGroups::prepare_consumer_group(const std::string& group_id,
+                                                              bool may_join, ConsumerGroup& group,
+                                                              GroupPreparation& preparation,
+                                                              Instant now) {
+  Group* known = store_.find_group(group_id);
   if (known == nullptr) {
     if (may_join) return std::nullopt;
     return Refusal{ErrorCode::group_id_not_found, "Consumer group " + group_id + " not found."};
@@ -144,9 +145,9 @@ std::optional<Refusal> GroupCoordinator::prepare_consumer_group(const std::strin
   if (!may_join)
     return Refusal{ErrorCode::group_id_not_found,
                    "Group " + group_id + " is not a consumer group."};
-  if (auto problem = upgrade_problem(classic, settings_.consumer)) return problem;
+  if (auto problem = upgrade_problem(classic, store_.settings.consumer)) return problem;
   // Who waits in the classic round has to come again, whatever becomes of this.
-  answer_waiting_members(classic, ErrorCode::rebalance_in_progress);
+  ClassicGroups(store_).answer_waiting_members(classic, ErrorCode::rebalance_in_progress);
   // Kafka stumbles over a member that does not offer the group's protocol. In its first round the
   // group has none yet.
   const std::string protocol_name = classic.protocol_name().value_or("");
@@ -154,7 +155,7 @@ std::optional<Refusal> GroupCoordinator::prepare_consumer_group(const std::strin
                   [&](const ClassicMember& it) { return !it.offers(protocol_name); }))
     return Refusal{ErrorCode::unknown_server_error};
   std::string problem;
-  auto changes = upgrade(classic, topics_, era_.knows_assignment_epochs, problem);
+  auto changes = upgrade(classic, store_.topics, store_.era.knows_assignment_epochs, problem);
   if (!changes.has_value()) return Refusal{ErrorCode::group_id_not_found, problem};
   for (const ConsumerChange& it : *changes) apply(group, it);
   preparation.changes = std::move(*changes);
@@ -164,7 +165,7 @@ std::optional<Refusal> GroupCoordinator::prepare_consumer_group(const std::strin
   return std::nullopt;
 }
 
-ConsumerGroupHeartbeatResponse GroupCoordinator::beat_consumer_member(
+ConsumerGroupHeartbeatResponse ConsumerGroups::beat_consumer_member(
     ConsumerStep& step, const RequestContext& context,
     const ConsumerGroupHeartbeatRequest& request) {
   const bool may_join = request.member_epoch == joining_member_epoch;
@@ -202,10 +203,10 @@ ConsumerGroupHeartbeatResponse GroupCoordinator::beat_consumer_member(
   return response;
 }
 
-void GroupCoordinator::leave_consumer_group(const RequestContext& context,
-                                            const ConsumerGroupHeartbeatRequest& request,
-                                            Instant now) {
-  const Group* known = find_group(request.group_id);
+void ConsumerGroups::leave_consumer_group(const RequestContext& context,
+                                          const ConsumerGroupHeartbeatRequest& request,
+                                          Instant now) {
+  const Group* known = store_.find_group(request.group_id);
   if (known == nullptr)
     return refuse_heartbeat(
         context, {ErrorCode::group_id_not_found, "Group " + request.group_id + " not found."});
@@ -231,15 +232,15 @@ void GroupCoordinator::leave_consumer_group(const RequestContext& context,
   for (auto& [topic_id, partitions] : absent.assigned)
     for (auto& [partition, epoch] : partitions) epoch = 0;
   step.changes.push_back(
-      current_assignment_change(request.group_id, absent, era_.knows_assignment_epochs));
+      current_assignment_change(request.group_id, absent, store_.era.knows_assignment_epochs));
   finish_step(request.group_id, step, {}, {context, response}, now);
 }
 
-void GroupCoordinator::refuse_heartbeat(const RequestContext& context, const Refusal& refusal) {
+void ConsumerGroups::refuse_heartbeat(const RequestContext& context, const Refusal& refusal) {
   ConsumerGroupHeartbeatResponse response;
   response.error_code = refusal.error;
   if (!refusal.message.empty()) response.error_message = refusal.message;
-  reply(context, response);
+  store_.reply(context, response);
 }
 
 }  // namespace fencepost::minibroker

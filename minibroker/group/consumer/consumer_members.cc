@@ -3,11 +3,12 @@
 #include <algorithm>
 
 #include "minibroker/broker/log_errors.h"
+#include "minibroker/group/classic/classic_groups.h"
 #include "minibroker/group/consumer/consumer_answer.h"
+#include "minibroker/group/consumer/consumer_groups.h"
 #include "minibroker/group/consumer/consumer_step.h"
 #include "minibroker/group/consumer/conversion.h"
 #include "minibroker/group/consumer/topic_patterns.h"
-#include "minibroker/group/coordinator.h"
 #include "minibroker/group/group_log.h"
 #include "minibroker/group/replay.h"
 
@@ -15,24 +16,24 @@ namespace fencepost::minibroker {
 
 using protocol::ErrorCode;
 
-ConsumerStep GroupCoordinator::begin_step(const ConsumerGroup& group, Instant now) const {
-  return {group, topics_, settings_.consumer_of(group.group_id()), era_, now};
+ConsumerStep ConsumerGroups::begin_step(const ConsumerGroup& group, Instant now) const {
+  return {group, store_.topics, store_.settings.consumer_of(group.group_id()), store_.era, now};
 }
 
-bool GroupCoordinator::is_resolving(const std::string& group_id) const {
-  const Group* group = find_group(group_id);
+bool ConsumerGroups::is_resolving(const std::string& group_id) const {
+  const Group* group = store_.find_group(group_id);
   return group != nullptr && group->runtime.regexes_to_resolve.has_value();
 }
 
-bool GroupCoordinator::has_fresh_metadata(const std::string& group_id) const {
-  const Group* group = find_group(group_id);
+bool ConsumerGroups::has_fresh_metadata(const std::string& group_id) const {
+  const Group* group = store_.find_group(group_id);
   return group != nullptr && group->consumer.has_value() && group->runtime.has_fresh_metadata;
 }
 
-std::string GroupCoordinator::new_uuid() {
+std::string ConsumerGroups::new_uuid() {
   Uuid uuid;
   for (std::size_t i = 0; i < uuid.bytes.size(); ++i)
-    uuid.bytes[i] = static_cast<std::uint8_t>(random_.next());
+    uuid.bytes[i] = static_cast<std::uint8_t>(store_.random.next());
   uuid.bytes[6] = static_cast<std::uint8_t>((uuid.bytes[6] & 0x0fU) | 0x40U);
   uuid.bytes[8] = static_cast<std::uint8_t>((uuid.bytes[8] & 0x3fU) | 0x80U);
   // Kafka has no ids that look like a command line option.
@@ -42,20 +43,20 @@ std::string GroupCoordinator::new_uuid() {
 
 // ---- changes
 
-void GroupCoordinator::finish_step(const std::string& group_id, ConsumerStep& step,
-                                   std::vector<protocol::NewRecord> records_before,
-                                   ConsumerAnswer answer, Instant now) {
+void ConsumerGroups::finish_step(const std::string& group_id, ConsumerStep& step,
+                                 std::vector<protocol::NewRecord> records_before,
+                                 ConsumerAnswer answer, Instant now) {
   // The step may look at the very group that its changes are about to alter.
   const std::vector<ConsumerChange> changes = std::move(step.changes);
   const std::vector<TimerChange> timers = std::move(step.timers);
   const bool has_fresh_metadata = step.has_fresh_metadata;
   const auto regexes = std::move(step.regexes_to_resolve);
 
-  GroupSnapshot before = snapshot(group_id);
-  Group& group = get_or_create_group(group_id, now);
+  GroupSnapshot before = store_.snapshot(group_id);
+  Group& group = store_.get_or_create_group(group_id, now);
   if (!records_before.empty()) group.classic = ClassicGroup(group_id, now);
   for (const ConsumerChange& it : changes)
-    apply_change(shards_.at(partition_of(group_id)), it, now);
+    apply_change(store_.shards.at(store_.partition_of(group_id)), it, now);
   if (group.consumer.has_value()) {
     if (has_fresh_metadata) group.runtime.has_fresh_metadata = true;
     if (regexes.has_value())
@@ -68,53 +69,48 @@ void GroupCoordinator::finish_step(const std::string& group_id, ConsumerStep& st
   write_step(group_id, std::move(before), std::move(records), std::move(answer), now);
 }
 
-GroupSnapshot GroupCoordinator::snapshot(const std::string& group_id) const {
-  const Group* group = find_group(group_id);
-  if (group == nullptr) return {};
-  return {true, group->classic, group->consumer, group->runtime};
-}
-
-void GroupCoordinator::write_step(const std::string& group_id, GroupSnapshot before,
-                                  std::vector<protocol::NewRecord> records, ConsumerAnswer answer,
-                                  Instant now) {
-  const std::int32_t partition = partition_of(group_id);
+void ConsumerGroups::write_step(const std::string& group_id, GroupSnapshot before,
+                                std::vector<protocol::NewRecord> records, ConsumerAnswer answer,
+                                Instant now) {
+  const std::int32_t partition = store_.partition_of(group_id);
   if (records.empty()) return answer_after_writes(partition, answer, now);
-  write({partition, group_id, ConsumerGroupChanged{std::move(answer), std::move(before)}},
-        std::move(records), now);
+  store_.write({partition, group_id, ConsumerGroupChanged{std::move(answer), std::move(before)}},
+               std::move(records), now);
 }
 
-void GroupCoordinator::answer_after_writes(std::int32_t partition, const ConsumerAnswer& answer,
-                                           Instant now) {
+void ConsumerGroups::answer_after_writes(std::int32_t partition, const ConsumerAnswer& answer,
+                                         Instant now) {
   if (!answer.request.has_value()) return;
   // What the answer tells may not be in the log yet.
-  for (auto it = pending_writes_.rbegin(); it != pending_writes_.rend(); ++it) {
+  for (auto it = store_.pending_writes.rbegin(); it != store_.pending_writes.rend(); ++it) {
     if (it->second.partition != partition) continue;
-    it->second.held_answers.push_back({answer, now + settings_.offset_commit_timeout});
+    it->second.held_answers.push_back({answer, now + store_.settings.offset_commit_timeout});
     return;
   }
   send_answer(answer);
 }
 
-void GroupCoordinator::send_answer(const ConsumerAnswer& answer) {
+void ConsumerGroups::send_answer(const ConsumerAnswer& answer) {
   if (!answer.request.has_value()) return;
-  std::visit([&](const auto& response) { reply(*answer.request, response); }, answer.response);
+  std::visit([&](const auto& response) { store_.reply(*answer.request, response); },
+             answer.response);
 }
 
-void GroupCoordinator::finish(const PendingWrite& pending, ConsumerGroupChanged& reason,
-                              const Outcome& outcome, Instant now) {
+void ConsumerGroups::finish(const PendingWrite& pending, ConsumerGroupChanged& reason,
+                            const LogWriteOutcome& outcome, Instant now) {
   // What timed out is in the log and may count one day; anything else never happened.
   const bool has_failed = outcome.error != ErrorCode::none && !is_still_in_log(outcome.error);
-  if (has_failed && shards_.count(pending.partition) > 0) {
-    Group& group = get_or_create_group(pending.group_id, now);
+  if (has_failed && store_.shards.count(pending.partition) > 0) {
+    Group& group = store_.get_or_create_group(pending.group_id, now);
     group.consumer = reason.before.consumer;
     group.runtime = reason.before.runtime;
     if (reason.before.existed) group.classic = reason.before.classic;
     // Later changes were made on top of this one: theirs go with it.
-    for (auto& [id, later] : pending_writes_)
+    for (auto& [id, later] : store_.pending_writes)
       if (auto* change = std::get_if<ConsumerGroupChanged>(&later.reason);
           change != nullptr && later.group_id == pending.group_id && id > outcome.id)
         change->before = reason.before;
-    if (!reason.before.existed) forget_if_unused(pending.group_id);
+    if (!reason.before.existed) store_.forget_if_unused(pending.group_id);
   }
   if (pending.is_answered) return;
   send_answer(outcome.error == ErrorCode::none ? reason.answer
@@ -123,25 +119,26 @@ void GroupCoordinator::finish(const PendingWrite& pending, ConsumerGroupChanged&
 
 // ---- members that go
 
-void GroupCoordinator::fence_members(const std::string& group_id,
-                                     const std::vector<ConsumerMember>& members,
-                                     ConsumerAnswer answer, Instant now) {
-  Group& group = *find_group(group_id);
+void ConsumerGroups::fence_members(const std::string& group_id,
+                                   const std::vector<ConsumerMember>& members,
+                                   ConsumerAnswer answer, Instant now) {
+  Group& group = *store_.find_group(group_id);
   CHECK(group.consumer.has_value());
-  if (members.empty()) return answer_after_writes(partition_of(group_id), answer, now);
-  if (can_downgrade_without(*group.consumer, members, settings_.consumer, settings_.max_size))
+  if (members.empty()) return answer_after_writes(store_.partition_of(group_id), answer, now);
+  if (can_downgrade_without(*group.consumer, members, store_.settings.consumer,
+                            store_.settings.max_size))
     return convert_to_classic(group, {members, nullptr, true}, {}, std::move(answer), now);
   ConsumerStep step = begin_step(*group.consumer, now);
   step.remove_members(members);
   finish_step(group_id, step, {}, std::move(answer), now);
 }
 
-void GroupCoordinator::convert_to_classic(Group& group, const Downgrade& how,
-                                          std::vector<ConsumerChange> changes,
-                                          ConsumerAnswer answer, Instant now) {
+void ConsumerGroups::convert_to_classic(Group& group, const Downgrade& how,
+                                        std::vector<ConsumerChange> changes, ConsumerAnswer answer,
+                                        Instant now) {
   const ConsumerGroup consumer = *group.consumer;
   const std::string group_id = consumer.group_id();
-  GroupSnapshot before = snapshot(group_id);
+  GroupSnapshot before = store_.snapshot(group_id);
   if (how.joining != nullptr) {
     add_group_tombstones(changes, consumer,
                          consumer.find_static_member(how.joining->instance_id)->member_id,
@@ -149,19 +146,19 @@ void GroupCoordinator::convert_to_classic(Group& group, const Downgrade& how,
   } else {
     add_group_tombstones(changes, consumer);
   }
-  group.classic = downgrade(consumer, how.leaving, how.joining, topics_, now);
+  group.classic = downgrade(consumer, how.leaving, how.joining, store_.topics, now);
   group.consumer.reset();
   group.runtime = {};
   std::vector<protocol::NewRecord> records;
   for (const ConsumerChange& it : changes) records.push_back(to_record(it, now));
   records.push_back(group_record(group.classic, assignments_of(group.classic), now));
   write_step(group_id, std::move(before), std::move(records), std::move(answer), now);
-  if (how.rebalances) prepare_rebalance(group, now);
+  if (how.rebalances) ClassicGroups(store_).prepare_rebalance(group, now);
 }
 
 // ---- time
 
-void GroupCoordinator::set_timer(Group& group, const TimerChange& change) {
+void ConsumerGroups::set_timer(Group& group, const TimerChange& change) {
   MemberTimers& timers = group.runtime.timers[change.member_id];
   std::optional<Instant>& deadline = timers.deadlines[static_cast<std::size_t>(change.timer)];
   if (change.is_kept_if_set && deadline.has_value()) return;
@@ -172,9 +169,9 @@ void GroupCoordinator::set_timer(Group& group, const TimerChange& change) {
   if (is_idle) group.runtime.timers.erase(change.member_id);
 }
 
-void GroupCoordinator::resume_timers(Group& group, Instant now) {
+void ConsumerGroups::resume_timers(Group& group, Instant now) {
   const Duration session_timeout =
-      settings_.consumer_of(group.consumer->group_id()).session_timeout;
+      store_.settings.consumer_of(group.consumer->group_id()).session_timeout;
   for (const ConsumerMember& it : group.consumer->members()) {
     set_timer(group, {it.member_id, MemberTimer::session, now + session_timeout});
     if (it.state == MemberState::unrevoked_partitions)
@@ -183,19 +180,19 @@ void GroupCoordinator::resume_timers(Group& group, Instant now) {
   }
 }
 
-std::map<std::string, ResolvedRegex> GroupCoordinator::search_topics(const RegexSearch& search,
-                                                                     Instant now) const {
-  std::map<std::string, ResolvedRegex> found = resolve(search.regexes, topics_, now);
-  if (!authorizer_->is_enabled() || search.identity == nullptr) return found;
+std::map<std::string, ResolvedRegex> ConsumerGroups::search_topics(const RegexSearch& search,
+                                                                   Instant now) const {
+  std::map<std::string, ResolvedRegex> found = resolve(search.regexes, store_.topics, now);
+  if (!store_.authorizer->is_enabled() || search.identity == nullptr) return found;
   for (auto& [regex, resolved] : found)
     std::erase_if(resolved.topics, [&](const std::string& topic) {
-      return !authorizer_->allows(*search.identity, security::Operation::describe,
-                                  security::ResourceType::topic, topic);
+      return !store_.authorizer->allows(*search.identity, security::Operation::describe,
+                                        security::ResourceType::topic, topic);
     });
   return found;
 }
 
-void GroupCoordinator::expire_consumer_group(Group& group, Instant now) {
+void ConsumerGroups::expire_consumer_group(Group& group, Instant now) {
   const std::string group_id = group.consumer->group_id();
   if (group.runtime.regexes_to_resolve.has_value() &&
       group.runtime.regexes_to_resolve->due <= now) {
@@ -222,16 +219,6 @@ void GroupCoordinator::expire_consumer_group(Group& group, Instant now) {
     if (is_fenced && member != nullptr) fence_members(group_id, {ConsumerMember(*member)}, {}, now);
     if (member == nullptr) group.runtime.timers.erase(member_id);
   }
-}
-
-void GroupCoordinator::update_topics(const std::map<std::string, TopicFacts>& topics,
-                                     std::int64_t version, Instant now) {
-  const TopicDirectory::Changes changes = topics_.update(topics, version);
-  if (!changes.has_any) return;
-  for (auto& [partition, shard] : shards_)
-    for (auto& [group_id, group] : shard.groups)
-      if (group.consumer.has_value()) group.runtime.has_fresh_metadata = false;
-  if (!changes.deleted.empty()) forget_offsets_of(changes.deleted, now);
 }
 
 }  // namespace fencepost::minibroker

@@ -23,36 +23,36 @@ std::size_t java_length(const std::string& text) {
 
 }  // namespace
 
-bool GroupCoordinator::is_metadata_too_long(const std::string& metadata) const {
-  return java_length(metadata) > static_cast<std::size_t>(settings_.offset_metadata_max_bytes);
+bool OffsetKeeper::is_metadata_too_long(const std::string& metadata) const {
+  return java_length(metadata) >
+         static_cast<std::size_t>(store_.settings.offset_metadata_max_bytes);
 }
 
-int GroupCoordinator::offset_value_version() const {
-  return era_.has_new_group_coordinator ? 4 : 3;
+int OffsetKeeper::offset_value_version() const {
+  return store_.era.has_new_group_coordinator ? 4 : 3;
 }
 
-void GroupCoordinator::offset_commit(const RequestContext& context,
-                                     const OffsetCommitRequest& request,
-                                     protocol::OffsetCommitResponse refused, Instant now) {
+void OffsetKeeper::offset_commit(const RequestContext& context, const OffsetCommitRequest& request,
+                                 protocol::OffsetCommitResponse refused, Instant now) {
   OffsetsCommitted reason{context, std::move(refused), {}};
   const bool is_merged = merges_answers(reason.answer.topics.empty());
   const ErrorCode error = check_offset_commit(request, context.api_version, now);
   if (error != ErrorCode::none) {
     add_error_to_all(reason.answer, request, error, is_merged);
-    return reply(context, reason.answer);
+    return store_.reply(context, reason.answer);
   }
   std::vector<protocol::NewRecord> records = accept_offsets(request, reason, is_merged, now);
-  if (records.empty()) return reply(context, reason.answer);
-  write({partition_of(request.group_id), request.group_id, std::move(reason)}, std::move(records),
-        now);
+  if (records.empty()) return store_.reply(context, reason.answer);
+  store_.write({store_.partition_of(request.group_id), request.group_id, std::move(reason)},
+               std::move(records), now);
 }
 
-ErrorCode GroupCoordinator::check_consumer_commit(const ConsumerGroup& group,
-                                                  const OffsetCommitRequest& request,
-                                                  int api_version) const {
+ErrorCode OffsetKeeper::check_consumer_commit(const ConsumerGroup& group,
+                                              const OffsetCommitRequest& request,
+                                              int api_version) const {
   const Committer committer{request.member_id, request.group_instance_id,
                             request.generation_id_or_member_epoch, false, api_version};
-  ErrorCode error = check_committer(group, committer, era_.knows_assignment_epochs);
+  ErrorCode error = check_committer(group, committer, store_.era.knows_assignment_epochs);
   // One partition that it has no right to refuses them all.
   for (const auto& topic : request.topics)
     for (const auto& it : topic.partitions)
@@ -61,20 +61,20 @@ ErrorCode GroupCoordinator::check_consumer_commit(const ConsumerGroup& group,
   return error;
 }
 
-ErrorCode GroupCoordinator::check_offset_commit(const OffsetCommitRequest& request, int api_version,
-                                                Instant now) {
-  const ErrorCode available = availability(request.group_id);
+ErrorCode OffsetKeeper::check_offset_commit(const OffsetCommitRequest& request, int api_version,
+                                            Instant now) {
+  const ErrorCode available = store_.availability(request.group_id);
   if (available != ErrorCode::none) return available;
   const std::int32_t generation = request.generation_id_or_member_epoch;
-  if (find_group(request.group_id) == nullptr && generation >= 0) {
+  if (store_.find_group(request.group_id) == nullptr && generation >= 0) {
     const bool says_not_found =
-        era_.has_new_group_coordinator && api_version >= first_commit_with_group_id_not_found;
+        store_.era.has_new_group_coordinator && api_version >= first_commit_with_group_id_not_found;
     return says_not_found ? ErrorCode::group_id_not_found : ErrorCode::illegal_generation;
   }
   // The new coordinator has the group from the first offset in the log on.
-  if (find_group(request.group_id) == nullptr && era_.has_new_group_coordinator)
+  if (store_.find_group(request.group_id) == nullptr && store_.era.has_new_group_coordinator)
     return ErrorCode::none;
-  Group& group = get_or_create_group(request.group_id, now);
+  Group& group = store_.get_or_create_group(request.group_id, now);
   if (group.consumer.has_value())
     return check_consumer_commit(*group.consumer, request, api_version);
   ClassicGroup& classic = group.classic;
@@ -90,19 +90,19 @@ ErrorCode GroupCoordinator::check_offset_commit(const OffsetCommitRequest& reque
   if (classic.is_in(ClassicGroupState::completing_rebalance))
     return ErrorCode::rebalance_in_progress;
   if (ClassicMember* committer = classic.find_member(request.member_id))
-    reset_session(*committer, now);
+    ClassicGroups(store_).reset_session(*committer, now);
   return ErrorCode::none;
 }
 
-void GroupCoordinator::finish(const PendingWrite& pending, OffsetsCommitted& reason,
-                              const Outcome& outcome, Instant now) {
+void OffsetKeeper::finish(const PendingWrite& pending, OffsetsCommitted& reason,
+                          const LogWriteOutcome& outcome, Instant now) {
   take_written(pending, outcome, reason.offsets, now, [](GroupOffsets& all, NewOffset& it) {
     all.commit(it.partition, std::move(it.stored));
   });
   if (outcome.error != ErrorCode::none)
-    fail_accepted(reason.answer, offset_write_error(era_, outcome.error));
-  if (outcome.error != ErrorCode::none) forget_if_unused(pending.group_id);
-  reply_once(pending, reason.request, reason.answer);
+    fail_accepted(reason.answer, offset_write_error(store_.era, outcome.error));
+  if (outcome.error != ErrorCode::none) store_.forget_if_unused(pending.group_id);
+  store_.reply_once(pending, reason.request, reason.answer);
 }
 
 }  // namespace fencepost::minibroker

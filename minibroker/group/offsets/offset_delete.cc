@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "minibroker/broker/log_errors.h"
-#include "minibroker/group/coordinator.h"
 #include "minibroker/group/group_log.h"
 #include "minibroker/group/offsets/offset_answers.h"
+#include "minibroker/group/offsets/offset_keeper.h"
 
 namespace fencepost::minibroker {
 
@@ -25,17 +25,16 @@ ErrorCode check_group(const Group* group) {
 
 }  // namespace
 
-void GroupCoordinator::offset_delete(const RequestContext& context,
-                                     const OffsetDeleteRequest& request,
-                                     OffsetDeleteResponse refused, Instant now) {
-  const Group* group = find_group(request.group_id);
-  ErrorCode error =
-      request.group_id.empty() ? ErrorCode::invalid_group_id : availability(request.group_id);
+void OffsetKeeper::offset_delete(const RequestContext& context, const OffsetDeleteRequest& request,
+                                 OffsetDeleteResponse refused, Instant now) {
+  const Group* group = store_.find_group(request.group_id);
+  ErrorCode error = request.group_id.empty() ? ErrorCode::invalid_group_id
+                                             : store_.availability(request.group_id);
   if (error == ErrorCode::none) error = check_group(group);
   if (error != ErrorCode::none) {
     OffsetDeleteResponse response;
     response.error_code = error;
-    return reply(context, response);
+    return store_.reply(context, response);
   }
   OffsetsDeleted reason{{}, context, std::move(refused)};
   const bool is_merged = merges_answers(reason.answer.topics.empty());
@@ -57,45 +56,45 @@ void GroupCoordinator::offset_delete(const RequestContext& context,
         tombstones.push_back(offset_tombstone(request.group_id, partition, now));
     }
   }
-  delete_offsets({partition_of(request.group_id), request.group_id, std::move(reason)},
+  delete_offsets({store_.partition_of(request.group_id), request.group_id, std::move(reason)},
                  std::move(tombstones), now);
 }
 
 // What an open transaction has staged gets no tombstone from the old coordinator: whoever reads the
 // log finds it again.
-std::set<TopicPartition> GroupCoordinator::partitions_in_log(const Group& group) const {
+std::set<TopicPartition> OffsetKeeper::partitions_in_log(const Group& group) const {
   std::set<TopicPartition> partitions;
-  if (!era_.has_new_group_coordinator) {
+  if (!store_.era.has_new_group_coordinator) {
     for (const auto& [partition, offset] : group.offsets.committed()) partitions.insert(partition);
     return partitions;
   }
   partitions = group.offsets.partitions();
-  partitions.merge(partitions_in_flight(group.classic.group_id()));
+  partitions.merge(store_.partitions_in_flight(group.classic.group_id()));
   return partitions;
 }
 
-void GroupCoordinator::delete_offsets(PendingWrite pending,
-                                      std::vector<protocol::NewRecord> tombstones, Instant now) {
-  if (!tombstones.empty()) return write(std::move(pending), std::move(tombstones), now);
-  finish(pending, std::get<OffsetsDeleted>(pending.reason), Outcome{}, now);
+void OffsetKeeper::delete_offsets(PendingWrite pending, std::vector<protocol::NewRecord> tombstones,
+                                  Instant now) {
+  if (!tombstones.empty()) return store_.write(std::move(pending), std::move(tombstones), now);
+  finish(pending, std::get<OffsetsDeleted>(pending.reason), LogWriteOutcome{}, now);
 }
 
 // The old coordinator gives an Empty group up whenever it deletes offsets and none are left.
-void GroupCoordinator::end_if_unused(const std::string& group_id, Instant now) {
-  const Group* group = find_group(group_id);
-  const bool ends = !era_.has_new_group_coordinator && group != nullptr &&
+void OffsetKeeper::end_if_unused(const std::string& group_id, Instant now) {
+  const Group* group = store_.find_group(group_id);
+  const bool ends = !store_.era.has_new_group_coordinator && group != nullptr &&
                     group->classic.is_in(ClassicGroupState::empty) && group->offsets.is_empty() &&
-                    !has_write_in_flight(group_id);
+                    !store_.has_write_in_flight(group_id);
   if (!ends) return;
-  const std::int32_t partition = partition_of(group_id);
+  const std::int32_t partition = store_.partition_of(group_id);
   // Who only kept offsets has no record.
   if (group->classic.generation() > 0)
-    write({partition, "", OffsetsDeleted{}}, {group_tombstone(group_id, now)}, now);
-  shards_.at(partition).groups.erase(group_id);
+    store_.write({partition, "", OffsetsDeleted{}}, {group_tombstone(group_id, now)}, now);
+  store_.shards.at(partition).groups.erase(group_id);
 }
 
-void GroupCoordinator::forget_offsets_of(const std::set<std::string>& topics, Instant now) {
-  for (const auto& [partition, shard] : shards_) {
+void OffsetKeeper::forget_offsets_of(const std::set<std::string>& topics, Instant now) {
+  for (const auto& [partition, shard] : store_.shards) {
     OffsetsDeleted reason;
     std::vector<protocol::NewRecord> tombstones;
     for (const auto& [group_id, group] : shard.groups) {
@@ -115,32 +114,32 @@ void GroupCoordinator::forget_offsets_of(const std::set<std::string>& topics, In
   }
 }
 
-void GroupCoordinator::finish(const PendingWrite& pending, OffsetsDeleted& reason,
-                              const Outcome& outcome, Instant now) {
+void OffsetKeeper::finish(const PendingWrite& pending, OffsetsDeleted& reason,
+                          const LogWriteOutcome& outcome, Instant now) {
   // The old coordinator deletes whatever becomes of the tombstones.
-  const bool is_deleted = outcome.error == ErrorCode::none || !era_.has_new_group_coordinator;
+  const bool is_deleted = outcome.error == ErrorCode::none || !store_.era.has_new_group_coordinator;
   if (is_deleted)
     for (const auto& [group_id, partitions] : reason.partitions)
       remove_offsets(group_id, partitions, now);
   if (!reason.request.has_value()) return;
-  if (is_deleted) return reply_once(pending, *reason.request, reason.answer);
+  if (is_deleted) return store_.reply_once(pending, *reason.request, reason.answer);
   OffsetDeleteResponse response;
-  response.error_code = offset_write_error(era_, outcome.error);
-  reply_once(pending, *reason.request, response);
+  response.error_code = offset_write_error(store_.era, outcome.error);
+  store_.reply_once(pending, *reason.request, response);
 }
 
-void GroupCoordinator::remove_offsets(const std::string& group_id,
-                                      const std::vector<TopicPartition>& partitions, Instant now) {
-  Group* group = find_readable_group(group_id);
+void OffsetKeeper::remove_offsets(const std::string& group_id,
+                                  const std::vector<TopicPartition>& partitions, Instant now) {
+  Group* group = store_.find_readable_group(group_id);
   if (group == nullptr) return;
   for (const TopicPartition& it : partitions) {
     const bool was_pending = group->offsets.has_pending(it);
     group->offsets.remove(it);
-    if (era_.has(Defect::deleted_offsets_stay_pending) && was_pending)
+    if (store_.era.has(Defect::deleted_offsets_stay_pending) && was_pending)
       group->offsets.stage(protocol::no_producer_id, it, {});
   }
   // The old coordinator keeps the group until the markers have come, whatever is left for them.
-  if (era_.has_new_group_coordinator) group->offsets.forget_emptied_transactions();
+  if (store_.era.has_new_group_coordinator) group->offsets.forget_emptied_transactions();
   end_if_unused(group_id, now);
 }
 

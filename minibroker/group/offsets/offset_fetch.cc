@@ -3,8 +3,8 @@
 #include <map>
 #include <set>
 
-#include "minibroker/group/coordinator.h"
 #include "minibroker/group/offsets/offset_checks.h"
+#include "minibroker/group/offsets/offset_keeper.h"
 
 namespace fencepost::minibroker {
 
@@ -99,44 +99,45 @@ void drop_repetitions(std::vector<RequestTopics>& topics) {
 
 }  // namespace
 
-void GroupCoordinator::offset_fetch(const RequestContext& context,
-                                    const OffsetFetchRequest& request, OffsetFetchResponse refused,
-                                    const TopicIds& topic_ids, Instant now) {
+void OffsetKeeper::offset_fetch(const RequestContext& context, const OffsetFetchRequest& request,
+                                OffsetFetchResponse refused, const TopicIds& topic_ids,
+                                Instant now) {
   WaitingFetch fetch{context, request, std::move(refused), topic_ids,
-                     now + settings_.offset_commit_timeout};
-  if (request.require_stable && era_.has_new_group_coordinator) {
+                     now + store_.settings.offset_commit_timeout};
+  if (request.require_stable && store_.era.has_new_group_coordinator) {
     // What is on its way to the log is not stable yet: the new coordinator waits for it, the old
     // one answers UNSTABLE_OFFSET_COMMIT (is_unstable).
     std::set<std::int32_t> partitions;
     for (const RequestGroup& it : groups_of(request, context.api_version))
-      partitions.insert(partition_of(it.group_id));
-    for (const auto& [id, pending] : pending_writes_)
+      partitions.insert(store_.partition_of(it.group_id));
+    for (const auto& [id, pending] : store_.pending_writes)
       if (partitions.count(pending.partition) > 0) fetch.write_ids.insert(id);
   }
   if (fetch.write_ids.empty()) return answer_fetch(std::move(fetch));
-  waiting_fetches_.push_back(std::move(fetch));
+  store_.waiting_fetches.push_back(std::move(fetch));
 }
 
-void GroupCoordinator::answer_fetch(WaitingFetch fetch) {
+void OffsetKeeper::answer_fetch(WaitingFetch fetch) {
   const int api_version = fetch.request.api_version;
   OffsetFetchResponse& response = fetch.refused;
   const TopicIds* topic_ids =
       api_version >= first_version_with_topic_ids ? &fetch.topic_ids : nullptr;
   std::vector<RequestGroup> groups = groups_of(fetch.body, api_version);
-  if (!era_.has_new_group_coordinator)
+  if (!store_.era.has_new_group_coordinator)
     for (RequestGroup& it : groups)
       if (it.topics.has_value()) drop_repetitions(*it.topics);
   // Whoever waits in vain is sent to look for the coordinator again: old clients know no other
   // error.
   std::set<std::int32_t> late_partitions;
-  for (std::uint64_t id : fetch.write_ids) late_partitions.insert(pending_writes_.at(id).partition);
+  for (std::uint64_t id : fetch.write_ids)
+    late_partitions.insert(store_.pending_writes.at(id).partition);
   if (api_version >= first_version_with_groups) response.groups.resize(groups.size());
   for (std::size_t i = 0; i < groups.size(); ++i) {
     const bool has_groups = api_version >= first_version_with_groups;
     if (has_groups && response.groups[i].error_code != ErrorCode::none) continue;
-    const bool is_late = late_partitions.count(partition_of(groups[i].group_id)) > 0;
+    const bool is_late = late_partitions.count(store_.partition_of(groups[i].group_id)) > 0;
     ResponseGroup group = fetch_group(
-        groups[i], is_late ? ErrorCode::not_coordinator : availability(groups[i].group_id),
+        groups[i], is_late ? ErrorCode::not_coordinator : store_.availability(groups[i].group_id),
         fetch.body.require_stable, topic_ids);
     if (has_groups) {
       const std::vector<ResponseTopics>& refused = response.groups[i].topics;
@@ -147,19 +148,19 @@ void GroupCoordinator::answer_fetch(WaitingFetch fetch) {
       add_as_topics(response, group, groups[i], api_version);
     }
   }
-  reply(fetch.request, response);
+  store_.reply(fetch.request, response);
 }
 
-ResponseGroup GroupCoordinator::fetch_group(const RequestGroup& asked, ErrorCode available,
-                                            bool require_stable, const TopicIds* topic_ids) const {
+ResponseGroup OffsetKeeper::fetch_group(const RequestGroup& asked, ErrorCode available,
+                                        bool require_stable, const TopicIds* topic_ids) const {
   ResponseGroup answer;
   answer.group_id = asked.group_id;
   answer.error_code = available;
-  if (era_.has(Defect::loading_group_knows_nothing) &&
+  if (store_.era.has(Defect::loading_group_knows_nothing) &&
       answer.error_code == ErrorCode::coordinator_load_in_progress)
     answer.error_code = ErrorCode::none;
   if (answer.error_code != ErrorCode::none) return answer;
-  const Group* group = find_readable_group(asked.group_id);
+  const Group* group = store_.find_readable_group(asked.group_id);
   if (group != nullptr && group->consumer.has_value())
     answer.error_code = check_fetcher(*group->consumer, asked.member_id, asked.member_epoch);
   if (answer.error_code != ErrorCode::none) return answer;
@@ -203,10 +204,11 @@ ResponseGroup GroupCoordinator::fetch_group(const RequestGroup& asked, ErrorCode
   return answer;
 }
 
-bool GroupCoordinator::is_unstable(const std::string& group_id, const Group& group,
-                                   const TopicPartition& partition) const {
+bool OffsetKeeper::is_unstable(const std::string& group_id, const Group& group,
+                               const TopicPartition& partition) const {
   if (group.offsets.has_pending(partition)) return true;
-  return !era_.has_new_group_coordinator && partitions_in_flight(group_id).count(partition) > 0;
+  return !store_.era.has_new_group_coordinator &&
+         store_.partitions_in_flight(group_id).count(partition) > 0;
 }
 
 }  // namespace fencepost::minibroker

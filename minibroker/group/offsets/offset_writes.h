@@ -3,18 +3,18 @@
 #pragma once
 
 #include "minibroker/broker/log_errors.h"
-#include "minibroker/group/coordinator.h"
 #include "minibroker/group/group_log.h"
 #include "minibroker/group/offsets/offset_answers.h"
+#include "minibroker/group/offsets/offset_keeper.h"
 
 namespace fencepost::minibroker {
 
 constexpr std::int64_t default_retention = -1;  // of OffsetCommit v2-4
 
 template <class Request, class Reason>
-std::vector<protocol::NewRecord> GroupCoordinator::accept_offsets(const Request& request,
-                                                                  Reason& reason, bool is_merged,
-                                                                  Instant now) const {
+std::vector<protocol::NewRecord> OffsetKeeper::accept_offsets(const Request& request,
+                                                              Reason& reason, bool is_merged,
+                                                              Instant now) const {
   using protocol::ErrorCode;
   std::vector<protocol::NewRecord> records;
   for (const auto& topic : request.topics) {
@@ -43,14 +43,15 @@ std::vector<protocol::NewRecord> GroupCoordinator::accept_offsets(const Request&
 }
 
 template <class Put>
-void GroupCoordinator::take_written(const PendingWrite& pending, const Outcome& outcome,
-                                    std::vector<NewOffset>& offsets, Instant now, Put put) {
-  if (shards_.count(pending.partition) == 0 || outcome.error != protocol::ErrorCode::none) return;
-  Group* group = find_readable_group(pending.group_id);
+void OffsetKeeper::take_written(const PendingWrite& pending, const LogWriteOutcome& outcome,
+                                std::vector<NewOffset>& offsets, Instant now, Put put) {
+  if (store_.shards.count(pending.partition) == 0 || outcome.error != protocol::ErrorCode::none)
+    return;
+  Group* group = store_.find_readable_group(pending.group_id);
   // The old coordinator has made the group before: it has been deleted meanwhile.
-  if (group == nullptr && !era_.has_new_group_coordinator) return;
+  if (group == nullptr && !store_.era.has_new_group_coordinator) return;
   GroupOffsets& all =
-      (group != nullptr ? *group : get_or_create_group(pending.group_id, now)).offsets;
+      (group != nullptr ? *group : store_.get_or_create_group(pending.group_id, now)).offsets;
   std::int64_t record_offset = outcome.base_offset;
   for (NewOffset& it : offsets) {
     it.stored.record_offset = record_offset++;

@@ -28,47 +28,47 @@ bool can_write_batch(const TxnOffsetCommitRequest& request) {
 
 }  // namespace
 
-ErrorCode GroupCoordinator::before_verification(const std::string& group_id, Instant now) {
+ErrorCode OffsetKeeper::before_verification(const std::string& group_id, Instant now) {
   if (group_id.empty()) return ErrorCode::invalid_group_id;
-  if (era_.has_new_group_coordinator) return ErrorCode::none;
-  const ErrorCode error = availability(group_id);
+  if (store_.era.has_new_group_coordinator) return ErrorCode::none;
+  const ErrorCode error = store_.availability(group_id);
   // The old coordinator makes the group before it asks, and keeps it whatever the answer.
-  if (error == ErrorCode::none) get_or_create_group(group_id, now);
+  if (error == ErrorCode::none) store_.get_or_create_group(group_id, now);
   return error;
 }
 
-void GroupCoordinator::txn_offset_commit(const RequestContext& context,
-                                         const TxnOffsetCommitRequest& request,
-                                         protocol::TxnOffsetCommitResponse refused,
-                                         VerificationGuard guard, Instant now) {
+void OffsetKeeper::txn_offset_commit(const RequestContext& context,
+                                     const TxnOffsetCommitRequest& request,
+                                     protocol::TxnOffsetCommitResponse refused,
+                                     VerificationGuard guard, Instant now) {
   OffsetsStaged reason{context, std::move(refused), request.producer_id, {}};
   const bool is_merged = merges_answers(reason.answer.topics.empty());
   const ErrorCode error = check_txn_offset_commit(request, context.api_version, now);
   if (error != ErrorCode::none) {
     add_error_to_all(reason.answer, request, for_version(error, context.api_version), is_merged);
-    return reply(context, reason.answer);
+    return store_.reply(context, reason.answer);
   }
   std::vector<protocol::NewRecord> records = accept_offsets(request, reason, is_merged, now);
-  if (records.empty()) return reply(context, reason.answer);
+  if (records.empty()) return store_.reply(context, reason.answer);
   if (!can_write_batch(request)) {
     for (auto& topic : reason.answer.topics)
       for (auto& it : topic.partitions) it.error_code = ErrorCode::unknown_server_error;
-    return reply(context, reason.answer);
+    return store_.reply(context, reason.answer);
   }
-  write({partition_of(request.group_id), request.group_id, std::move(reason)}, std::move(records),
-        now);
-  LogWrite& log_write = log_writes_.back();
+  store_.write({store_.partition_of(request.group_id), request.group_id, std::move(reason)},
+               std::move(records), now);
+  LogWrite& log_write = store_.log_writes.back();
   log_write.producer_id = request.producer_id;
   log_write.producer_epoch = request.producer_epoch;
   log_write.guard = guard;
 }
 
-ErrorCode GroupCoordinator::check_consumer_commit(const ConsumerGroup& group,
-                                                  const TxnOffsetCommitRequest& request,
-                                                  int api_version) const {
+ErrorCode OffsetKeeper::check_consumer_commit(const ConsumerGroup& group,
+                                              const TxnOffsetCommitRequest& request,
+                                              int api_version) const {
   const Committer committer{request.member_id, request.group_instance_id,
                             request.generation_id_or_member_epoch, true, api_version};
-  ErrorCode error = check_committer(group, committer, era_.knows_assignment_epochs);
+  ErrorCode error = check_committer(group, committer, store_.era.knows_assignment_epochs);
   for (const auto& topic : request.topics)
     for (const auto& it : topic.partitions)
       if (error == ErrorCode::none && !is_metadata_too_long(it.committed_metadata.value_or("")))
@@ -78,20 +78,20 @@ ErrorCode GroupCoordinator::check_consumer_commit(const ConsumerGroup& group,
   return is_unknown_to_client ? ErrorCode::illegal_generation : error;
 }
 
-ErrorCode GroupCoordinator::check_txn_offset_commit(const TxnOffsetCommitRequest& request,
-                                                    int api_version, Instant now) {
+ErrorCode OffsetKeeper::check_txn_offset_commit(const TxnOffsetCommitRequest& request,
+                                                int api_version, Instant now) {
   if (request.group_id.empty()) return ErrorCode::invalid_group_id;
-  const ErrorCode available = availability(request.group_id);
+  const ErrorCode available = store_.availability(request.group_id);
   if (available != ErrorCode::none) return available;
-  if (era_.has(Defect::generation_unchecked)) return ErrorCode::none;
+  if (store_.era.has(Defect::generation_unchecked)) return ErrorCode::none;
   const std::int32_t generation = request.generation_id_or_member_epoch;
-  const bool is_unknown = find_group(request.group_id) == nullptr;
-  if (is_unknown && generation >= 0 && era_.has_new_group_coordinator)
+  const bool is_unknown = store_.find_group(request.group_id) == nullptr;
+  if (is_unknown && generation >= 0 && store_.era.has_new_group_coordinator)
     return api_version >= first_version_with_stale_member_epoch ? ErrorCode::group_id_not_found
                                                                 : ErrorCode::illegal_generation;
   // As for OffsetCommit.
-  if (is_unknown && era_.has_new_group_coordinator) return ErrorCode::none;
-  Group& group = get_or_create_group(request.group_id, now);
+  if (is_unknown && store_.era.has_new_group_coordinator) return ErrorCode::none;
+  Group& group = store_.get_or_create_group(request.group_id, now);
   if (group.consumer.has_value())
     return check_consumer_commit(*group.consumer, request, api_version);
   ClassicGroup& classic = group.classic;
@@ -107,26 +107,26 @@ ErrorCode GroupCoordinator::check_txn_offset_commit(const TxnOffsetCommitRequest
   return generation == classic.generation() ? ErrorCode::none : ErrorCode::illegal_generation;
 }
 
-void GroupCoordinator::finish(const PendingWrite& pending, OffsetsStaged& reason,
-                              const Outcome& outcome, Instant now) {
+void OffsetKeeper::finish(const PendingWrite& pending, OffsetsStaged& reason,
+                          const LogWriteOutcome& outcome, Instant now) {
   take_written(pending, outcome, reason.offsets, now, [&](GroupOffsets& all, NewOffset& it) {
-    if (era_.has(Defect::offsets_applied_at_once))
+    if (store_.era.has(Defect::offsets_applied_at_once))
       all.commit(it.partition, std::move(it.stored));
     else
       all.stage(reason.producer_id, it.partition, std::move(it.stored));
   });
   // The old coordinator gives up, with a commit that fails, the one that it was to replace.
-  Group* group = find_group(pending.group_id);
-  if (group != nullptr && outcome.error != ErrorCode::none && !era_.has_new_group_coordinator)
+  Group* group = store_.find_group(pending.group_id);
+  if (group != nullptr && outcome.error != ErrorCode::none && !store_.era.has_new_group_coordinator)
     for (const NewOffset& it : reason.offsets)
       group->offsets.unstage(reason.producer_id, it.partition);
   if (outcome.error != ErrorCode::none)
-    fail_accepted(reason.answer,
-                  for_version(offset_write_error(era_, outcome.error), reason.request.api_version));
+    fail_accepted(reason.answer, for_version(offset_write_error(store_.era, outcome.error),
+                                             reason.request.api_version));
   // The old coordinator keeps the group that it made for the commit.
-  if (outcome.error != ErrorCode::none && era_.has_new_group_coordinator)
-    forget_if_unused(pending.group_id);
-  reply_once(pending, reason.request, reason.answer);
+  if (outcome.error != ErrorCode::none && store_.era.has_new_group_coordinator)
+    store_.forget_if_unused(pending.group_id);
+  store_.reply_once(pending, reason.request, reason.answer);
 }
 
 }  // namespace fencepost::minibroker
