@@ -283,6 +283,17 @@ void Report::failure(const std::string& text) {
     object({{"file", file_}, {"variant", variant_}, {"failure", text}, {"ok", false}});
 }
 
+void Report::skip(const std::string& reason) {
+  skip_reason_ = reason;
+  if (has_objects()) object({{"file", file_}, {"variant", variant_}, {"skipped", reason}});
+}
+
+void Report::skipped(const Scenario& scenario, const Variant& variant, const std::string& reason) {
+  begin(scenario, variant, "not run", "");
+  skip(reason);
+  end(0, {});
+}
+
 void Report::note(const std::string& text) {
   line(Style::plain, "     " + text);
 }
@@ -290,6 +301,11 @@ void Report::note(const std::string& text) {
 void Report::end(std::uint64_t cluster_digest, Duration virtual_time) {
   digest_.add(static_cast<std::int64_t>(cluster_digest));
   ++variants_;
+  if (const auto reason = std::exchange(skip_reason_, {}); reason && variant_ok_) {
+    ++skipped_variants_;
+    skips_.push_back("skipped" + (variant_.empty() ? "" : " " + variant_) + ": " + *reason);
+    return line(Style::plain, "     skipped  " + *reason + "\n");
+  }
   if (!variant_ok_) {
     ++failed_variants_;
     scenario_ok_ = false;
@@ -302,8 +318,11 @@ void Report::end(std::uint64_t cluster_digest, Duration virtual_time) {
 
 void Report::end_scenario(const Scenario& scenario) {
   ++scenarios_;
+  const char* verdict = std::ssize(skips_) == scenario_variants_ ? "skip " : "green";
+  for (const std::string& it : std::exchange(skips_, {}))
+    first_failure_ += "  " + escape_controls(it);
   if (mode_ == ReportMode::quiet)
-    write_(fmt::format("{}  {}  {} variant{}{}\n", scenario_ok_ ? "green" : "RED  ", scenario.file,
+    write_(fmt::format("{}  {}  {} variant{}{}\n", scenario_ok_ ? verdict : "RED  ", scenario.file,
                        scenario_variants_, scenario_variants_ == 1 ? "" : "s", first_failure_));
   first_failure_.clear();
   scenario_ok_ = true;
@@ -313,7 +332,10 @@ void Report::end_scenario(const Scenario& scenario) {
 bool Report::summary() {
   const bool ok = failed_variants_ == 0;
   const std::string digest = fmt::format("{:016x}", digest_.value());
-  const std::string result = ok ? "all green" : fmt::format("{} red", failed_variants_);
+  std::string result = ok ? "all green" : fmt::format("{} red", failed_variants_);
+  if (skipped_variants_ > 0)
+    result = fmt::format("{} green, {} red, {} skipped", confirmed_variants(), failed_variants_,
+                         skipped_variants_);
   const std::string text =
       fmt::format("{} scenario{} ({} variant{}), {}\n", scenarios_, scenarios_ == 1 ? "" : "s",
                   variants_, variants_ == 1 ? "" : "s", result);
@@ -321,6 +343,7 @@ bool Report::summary() {
     object({{"scenarios", scenarios_},
             {"variants", variants_},
             {"failed", failed_variants_},
+            {"skipped", skipped_variants_},
             {"digest", digest},
             {"ok", ok}});
   if (mode_ != ReportMode::json) write_("digest " + digest + "\n" + text);

@@ -56,6 +56,10 @@ class Report {
   void property(const PropertyReport& property);
   // Something that ended the variant early.
   void failure(const std::string& text);
+  // The variant that has begun cannot go on in this world. It is neither green nor red.
+  void skip(const std::string& reason);
+  // Reports a variant that does not run at all, in place of begin() and end().
+  void skipped(const Scenario& scenario, const Variant& variant, const std::string& reason);
   void note(const std::string& text);
   void end(std::uint64_t cluster_digest, Duration virtual_time);
   // Once per scenario file.
@@ -64,6 +68,7 @@ class Report {
   bool summary();
 
   std::uint64_t digest() const { return digest_.value(); }
+  int confirmed_variants() const { return variants_ - failed_variants_ - skipped_variants_; }
 
  private:
   enum class Style { plain, title, dim, good, bad };
@@ -92,6 +97,9 @@ class Report {
   int variants_ = 0;
   int failed_variants_ = 0;
   int scenario_variants_ = 0;
+  int skipped_variants_ = 0;
+  std::optional<std::string> skip_reason_;
+  std::vector<std::string> skips_;  // of this scenario
 };
 
 }  // namespace fencepost::scenario
