@@ -97,6 +97,7 @@ Result<TransactionalProducerOptions> Configuration::producer() const {
         milliseconds(*timeout == 0 ? std::numeric_limits<int>::max() : *timeout);
   if (const auto timeout = reader.number({"transaction.timeout.ms"}))
     producer.transaction_timeout = milliseconds(*timeout);
+  producer.enables_two_phase_commit = reader.boolean("transaction.two.phase.commit.enable", false);
   if (const Setting id = reader.last_of({"transactional.id"}); id.order != 0)
     producer.transactional_id = id.value;
   if (reader.error()) return *reader.error();

@@ -115,8 +115,10 @@ template <class State>
 Task<protocol::InitProducerIdResponse> init_once(std::shared_ptr<State> state,
                                                  ProducerOverrides overrides, bool fresh) {
   overrides.call.fresh_lookup = fresh;
-  co_return co_await state->session->init_producer_id(state->options.transaction_timeout,
-                                                      overrides);
+  TwoPhaseCommit two_phase;
+  two_phase.is_enabled = state->options.enables_two_phase_commit;
+  co_return co_await state->session->init_producer_id(state->options.transaction_timeout, overrides,
+                                                      two_phase);
 }
 
 template <class State>

@@ -19,6 +19,8 @@ struct TransactionalProducerOptions {
   std::size_t buffered_bytes_max = std::size_t{32} << 20;
   int transaction_version_max = 2;
   PipelineOptions pipeline = {};
+  // KIP-939: transactions never time out. Only this producer or its successor's init() ends them.
+  bool enables_two_phase_commit = false;
 };
 
 // One producer; its coroutines run on one executor and must have ended before the cluster client

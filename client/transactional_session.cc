@@ -113,6 +113,18 @@ Task<protocol::ProduceResponse> send_produce(std::shared_ptr<Connection> leader,
   co_return protocol::ProduceResponse();
 }
 
+// An older version would drop the fields, and the transaction would time out after all.
+Result<int> two_phase_version(const Connection& broker, const CallOptions& options) {
+  constexpr int two_phase_since = 6;
+  Result<int> version = broker.choose_version(ApiKey::init_producer_id,
+                                              options.version_max.value_or(two_phase_since));
+  if (!version || *version >= two_phase_since) return version;
+  return Error{ErrorKind::unsupported_version,
+               "two-phase commit needs InitProducerId v6, but v" + std::to_string(*version) +
+                   " was negotiated with " + broker.address() +
+                   "; Kafka 4.4 offers v6 with unstable.api.versions.enable=true"};
+}
+
 }  // namespace
 
 std::int32_t advance_sequence(std::int32_t sequence, std::int32_t count) {
@@ -154,10 +166,22 @@ std::int32_t TransactionalSession::reserve_sequence(const TopicPartition& partit
 
 Task<protocol::InitProducerIdResponse> TransactionalSession::init_producer_id(
     Duration transaction_timeout, ProducerOverrides overrides) {
+  return init_producer_id(transaction_timeout, std::move(overrides), TwoPhaseCommit());
+}
+
+Task<protocol::InitProducerIdResponse> TransactionalSession::init_producer_id(
+    Duration transaction_timeout, ProducerOverrides overrides, TwoPhaseCommit two_phase) {
   const std::uint64_t this_call = ++identity_calls_;
   Result<std::shared_ptr<Connection>> broker = co_await coordinator(overrides.call);
   if (!broker) co_return broker.error();
+  if (two_phase.is_enabled || two_phase.keeps_prepared_transaction) {
+    const Result<int> version = two_phase_version(*broker.value(), overrides.call);
+    if (!version) co_return version.error();
+    overrides.call.version_max = *version;
+  }
   protocol::InitProducerIdRequest request;
+  request.enable2_pc = two_phase.is_enabled;
+  request.keep_prepared_txn = two_phase.keeps_prepared_transaction;
   request.transactional_id = transactional_id_;
   request.transaction_timeout_ms = static_cast<std::int32_t>(to_milliseconds(transaction_timeout));
   request.producer_id = overrides.producer_id.value_or(protocol::no_producer_id);

@@ -36,6 +36,12 @@ struct ProducerOverrides {
   CallOptions call = {};
 };
 
+// The fields that InitProducerId v6 adds for two-phase commit (KIP-939).
+struct TwoPhaseCommit {
+  bool is_enabled = false;  // Enable2Pc: the coordinator never aborts a transaction for its age
+  bool keeps_prepared_transaction = false;  // KeepPreparedTxn, which Kafka 4.4.0 still refuses
+};
+
 struct ProduceCall {
   [[no_unique_address]] TopicPartition partition;
   [[no_unique_address]] std::vector<protocol::NewRecord> records;  // no_timestamp: now
@@ -74,6 +80,11 @@ class TransactionalSession {
   // init_producer_id or end_txn has begun does not: who went on must not become the owner again.
   Task<protocol::InitProducerIdResponse> init_producer_id(Duration transaction_timeout,
                                                           ProducerOverrides overrides = {});
+  // The same, as version 6 if a field of `two_phase` is set. Nothing is sent to a broker that does
+  // not offer that version, and the call fails.
+  Task<protocol::InitProducerIdResponse> init_producer_id(Duration transaction_timeout,
+                                                          ProducerOverrides overrides,
+                                                          TwoPhaseCommit two_phase);
   // API 24, at most v3 (what clients use) unless version_max says more.
   Task<protocol::AddPartitionsToTxnResponse> add_partitions_to_txn(
       std::vector<TopicPartition> partitions, ProducerOverrides overrides = {});

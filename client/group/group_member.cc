@@ -94,6 +94,7 @@ Task<protocol::JoinGroupResponse> GroupMember::join_group(MemberOverrides overri
       CoordinatorType::group, options_.group_id, request, options);
   if (response.ok() && response->error_code == ErrorCode::member_id_required) {
     member_id_ = response->member_id;
+    if (!overrides.resends_with_member_id) co_return response;
     request.member_id = response->member_id;
     options.fresh_lookup = false;
     response = co_await cluster_->call_coordinator(CoordinatorType::group, options_.group_id,

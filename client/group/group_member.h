@@ -43,6 +43,8 @@ struct MemberOverrides {
   [[no_unique_address]] std::optional<std::string> member_id = std::nullopt;
   [[no_unique_address]] std::optional<std::optional<std::string>> group_instance_id = std::nullopt;
   CallOptions call = {};
+  // False: join_group keeps the id that MEMBER_ID_REQUIRED brings, and returns that response.
+  bool resends_with_member_id = true;
 };
 
 // One partition of an OffsetFetch answer.

@@ -65,7 +65,7 @@ constexpr std::string_view ignored_key_names =
     " sticky.partitioning.linger.ms topic.blacklist topic.metadata.propagation.max.ms"
     " topic.metadata.refresh.fast.cnt topic.metadata.refresh.fast.interval.ms"
     " topic.metadata.refresh.interval.ms topic.metadata.refresh.sparse"
-    " transaction.two.phase.commit.enable value.deserializer value.serializer ";
+    " value.deserializer value.serializer ";
 
 }  // namespace
 

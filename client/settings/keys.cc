@@ -71,6 +71,7 @@ constexpr std::array basic_keys{
     SettingKey{"ssl.truststore.location"},
     SettingKey{"ssl.truststore.type"},
     SettingKey{"transaction.timeout.ms", ValueKind::timeout},
+    SettingKey{"transaction.two.phase.commit.enable", ValueKind::boolean},
     SettingKey{"transactional.id"},
 };
 
