@@ -69,6 +69,25 @@ def headers_are_complete(prefix):
     assert not missing, missing
 
 
+def released_include_paths_forward(prefix):
+    table = (ROOT / "tools/packaging/moved_headers.tsv").read_text()
+    moved = re.findall(r"^((?:client|minibroker)/.*)\t(.*)", table, re.MULTILINE)
+    assert moved
+    for old, new in moved:
+        assert f'#include "{new}"' in (prefix / "include/fencepost" / old).read_text()
+
+
+def check_macro_stays_the_users(prefix):
+    ours = '#include "protocol/base/random.h"\n#include "protocol/base/result.h"\n'
+    theirs = "#define CHECK(a, b) ((a) + (b))\n"
+    for start in [theirs + ours, "#define FENCEPOST_NO_SHORT_CHECK\n" + ours + theirs]:
+        Path("macro.cc").write_text(start + "static_assert(CHECK(1, 2) == 3);\n")
+        include = f"-I{prefix}/include/fencepost"
+        run("c++", "-std=c++20", "-Werror", "-fsyntax-only", include, "macro.cc")
+    headers = [it for it in prefix.rglob("*.h") if re.search(r"\bCHECK\(", it.read_text())]
+    assert [it.name for it in headers] == ["check.h"], "a header must use FENCEPOST_CHECK"
+
+
 def main(build):
     if not (shutil.which("cmake") and shutil.which("kcat")):
         print("skipped: this test needs cmake and kcat")
@@ -78,6 +97,7 @@ def main(build):
         run("meson", "install", "-C", build, "--no-rebuild", "--destdir", Path(work, "root"))
         prefix = next(Path(work).rglob("bin/fencepost")).parents[1]
         checks = [cmake_builds, service_sums, pkg_config_is_complete, headers_are_complete]
+        checks += [released_include_paths_forward, check_macro_stays_the_users]
         cases.run([(check.__name__, check) for check in checks], prefix)
 
 

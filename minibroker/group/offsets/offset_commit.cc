@@ -1,4 +1,5 @@
 // OffsetCommit: an offset is visible when its record is replicated, however late.
+#include "minibroker/group/classic/classic_groups.h"
 #include "minibroker/group/offsets/offset_checks.h"
 #include "minibroker/group/offsets/offset_writes.h"
 
