@@ -19,7 +19,8 @@ LAB = "01-visibility"
 
 
 def files_in(folder):
-    return {file.relative_to(folder): file.read_bytes() for file in Path(folder).rglob("*.yaml")}
+    files = set(Path(folder).rglob("*.yaml")) - set(SCENARIOS.glob("exercises/**/*"))
+    return {file.relative_to(folder): file.read_bytes() for file in files}
 
 
 def a_name_runs_like_its_file(fencepost):
