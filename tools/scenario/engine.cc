@@ -9,7 +9,9 @@
 
 #include "protocol/messages/create_topics.h"
 #include "tools/scenario/report/state_lines.h"
+#include "tools/scenario/run/simulated_faults.h"
 #include "tools/scenario/run/stage.h"
+#include "tools/scenario/run/world_choice.h"
 #include "tools/scenario/verbs/cluster_steps.h"
 
 namespace fencepost::scenario {
@@ -38,19 +40,14 @@ asio::awaitable<void> create_topics(Actor* actor, const Scenario* scenario, cons
   *is_done = true;
 }
 
-std::unique_ptr<World> make_world(const Scenario& scenario, const Variant& variant,
-                                  const RunOptions& options) {
-  if (!options.bootstrap.empty())
-    return make_real_world(options.bootstrap, options.transport, options.connection);
-  return make_simulated_world(
-      cluster_settings(scenario, variant, options.as_version, options.seed));
-}
-
 std::string replay_command(const Scenario& scenario, const RunOptions& options) {
   std::string command = "fencepost run " + scenario.file;
   if (!options.bootstrap.empty())
     return command + " --bootstrap " + options.bootstrap_text + options.client_arguments;
-  command += " --seed " + std::to_string(options.seed.value_or(scenario.seed));
+  if (options.source != nullptr)
+    command += options.client_arguments;
+  else
+    command += " --seed " + std::to_string(options.seed.value_or(scenario.seed));
   if (options.as_version) command += " --as-version " + *options.as_version;
   return command;
 }
@@ -59,17 +56,24 @@ std::string replay_command(const Scenario& scenario, const RunOptions& options) 
 class VariantRun {
  public:
   VariantRun(const Scenario& scenario, const Variant& variant, const RunOptions& options,
-             Report& report)
+             OpenedWorld opened, Report& report)
       : scenario_(scenario),
         variant_(variant),
         options_(options),
         report_(report),
-        stage_(scenario, variant, make_world(scenario, variant, options),
-               options.bootstrap.empty() ? "" : options.run_name + "-"),
-        start_(stage_.world().clock().now()) {}
+        opened_(std::move(opened)),
+        stage_(scenario, variant, std::move(opened_.world), opened_.name_prefix),
+        start_(stage_.world().clock().now()) {
+    for (const Step& step : scenario.steps) {
+      const bool is_end = step.verb->name == "await" || step.verb->name == "release";
+      if (is_end && step.expect && step.runs_in(variant.name))
+        awaited_outcomes_.emplace(step.arguments.text("name").value_or(""),
+                                  step.expect->in(variant.name));
+    }
+  }
 
   void run() {
-    report_.begin(scenario_, variant_, where(), replay_command(scenario_, options_));
+    report_.begin(scenario_, variant_, opened_.description, replay_command(scenario_, options_));
     for (const auto* list : {&scenario_.always, &scenario_.finally})
       for (const NamedProperty& it : *list)
         if (properties_.count(it.name) == 0) properties_[it.name] = make_property(it.name);
@@ -82,25 +86,19 @@ class VariantRun {
   bool is_reachable() const { return is_reachable_; }
 
  private:
-  std::string where() const {
-    if (!options_.bootstrap.empty()) return "against " + options_.bootstrap_text;
-    const minibroker::ClusterSettings settings =
-        cluster_settings(scenario_, variant_, options_.as_version, options_.seed);
-    std::string brokers = settings.era.name;
-    for (const minibroker::DefectInfo& it : minibroker::defects())
-      if (settings.era.has(it.defect)) brokers += " with " + std::string(it.name);
-    return brokers + ", " + std::to_string(settings.broker_count) +
-           (settings.broker_count == 1 ? " broker" : " brokers") + ", seed " +
-           std::to_string(settings.seed);
-  }
-
   Duration elapsed() { return world().clock().now() - start_; }
 
   World& world() { return stage_.world(); }
 
+  FaultTarget& faults() {
+    if (opened_.faults != nullptr) return *opened_.faults;
+    CHECK(world().cluster() != nullptr);
+    return simulated_faults_.emplace(*world().cluster(), stage_.now());
+  }
+
   // Topics exist, and the world is quiet.
   bool prepare() {
-    if (world().cluster() == nullptr && !scenario_.topics.empty()) {
+    if (!opened_.has_topics && !scenario_.topics.empty()) {
       Answer answer;
       bool is_done = false;
       Actor& admin = stage_.actor("fencepost");
@@ -133,19 +131,29 @@ class VariantRun {
       const bool may_go_on = run_step(step, report);
       world().settle();
       report.ended = elapsed();
+      const bool is_intact = check_cluster();
       finish(step, report);
-      if (!may_go_on) return;
-      if (report.mismatch) return report_.failure("the steps after this one did not run");
+      if (!may_go_on || !is_intact) return;
+      if (report.mismatch && options_.stops_at_mismatch)
+        return report_.failure("the steps after this one did not run");
       if (!always_hold()) return;
     }
     for (const auto& [name, run] : background_)
       if (started_.count(name) != 0)
         report_.failure("nobody awaited '" + name + "'; add: await: " + name);
     for (const auto& [step, fault] : planned_)
-      if (has_never_happened(*world().cluster(), fault))
+      if (faults().cancel(fault))
         report_.failure("step " + std::to_string(step) +
                         (fault.is_crash ? ": the moment of the crash never came"
                                         : ": no request fits the rule, so that it did nothing"));
+  }
+
+  bool check_cluster() {
+    const std::string failure = opened_.faults == nullptr ? "" : faults().unplanned_failure();
+    if (failure.empty()) return true;
+    report_.failure(failure);
+    is_reachable_ = false;
+    return false;
   }
 
   // False when the run cannot go on.
@@ -169,13 +177,8 @@ class VariantRun {
     if (step.expect) return step.expect->in(variant_.name);
     const std::optional<std::string> name = step.as ? step.as : step.hold;
     if (!name) return nullptr;
-    for (const Step& later : scenario_.steps) {
-      const bool is_end = later.verb->name == "await" || later.verb->name == "release";
-      if (is_end && later.arguments.text("name") == name && later.expect &&
-          later.runs_in(variant_.name))
-        return later.expect->in(variant_.name);
-    }
-    return nullptr;
+    const auto at = awaited_outcomes_.find(*name);
+    return at == awaited_outcomes_.end() ? nullptr : at->second;
   }
 
   bool start_step(const Step& step, StepReport& report) {
@@ -224,18 +227,15 @@ class VariantRun {
       stage_.send_held(*at->second->actor, name);
       return await_step(name, report);
     }
-    minibroker::Cluster* cluster = world().cluster();
-    if (cluster == nullptr || !holds_in_cluster(name)) {
+    if (!holds_in_cluster(name)) {
       report_.failure("nothing is held as '" + name + "' in this variant");
       return false;
     }
-    const std::size_t count = cluster->held_count(name);
+    const std::size_t count = faults().release(name);
     if (count == 0) {
       report_.failure("nothing is held as '" + name + "': no request has come that fits");
       return false;
     }
-    cluster->faults().remove(name);
-    cluster->release(name, world().clock().now());
     report.remark = "delivers " + std::to_string(count) + (count == 1 ? " message" : " messages") +
                     " held as " + name;
     return true;
@@ -244,14 +244,16 @@ class VariantRun {
   bool holds_in_cluster(const std::string& name) const { return cluster_holds_.count(name) != 0; }
 
   bool change_cluster(const Step& step, StepReport& report) {
-    minibroker::Cluster* cluster = world().cluster();
-    CHECK(cluster != nullptr);
     if (step.verb->name == "hold") cluster_holds_.insert(step.arguments.text("as").value_or(""));
-    const ClusterStepResult result = perform_cluster_step(*cluster, step, world().clock().now());
+    const ClusterStepResult result = perform_cluster_step(faults(), step);
     report.remark = result.remark;
     if (result.planned) planned_.emplace_back(report.number, *result.planned);
     if (result.failure.empty()) return true;
-    report_.failure("step " + std::to_string(report.number) + ": " + result.failure);
+    const std::string text = "step " + std::to_string(report.number) + ": " + result.failure;
+    if (result.is_unsupported)
+      report_.skip(text);
+    else
+      report_.failure(text);
     return false;
   }
 
@@ -334,7 +336,10 @@ class VariantRun {
   const Variant& variant_;
   const RunOptions& options_;
   Report& report_;
+  OpenedWorld opened_;  // its world has moved to the stage
   Stage stage_;
+  std::optional<SimulatedFaults> simulated_faults_;
+  std::map<std::string, const Outcome*> awaited_outcomes_;
   Instant start_;
   std::map<std::string, std::shared_ptr<StepRun>> background_;
   std::set<std::string> started_;  // of these, nobody has asked for the answer yet
@@ -351,24 +356,9 @@ class VariantRun {
 
 std::vector<Mistake> refusals(const Scenario& scenario) {
   std::vector<Mistake> mistakes;
-  for (const Step& step : scenario.steps) {
-    const std::string_view verb = step.verb->name;
-    if (verb == "clock.advance" || is_cluster_step(*step.verb))
-      mistakes.push_back({step.place, "'" + std::string(verb) +
-                                          "' needs the simulated cluster; no real one can be "
-                                          "made to do it"});
-  }
   for (const Variant& variant : scenario.variants)
-    if (variant.as_version || variant.brokers || variant.defect || !variant.settings.empty())
-      mistakes.push_back({variant.place, "variant '" + variant.name +
-                                             "' needs the simulated cluster: a real one is what "
-                                             "it is"});
-  for (const auto& [name, is_given] : {std::pair("as_version", scenario.as_version.has_value()),
-                                       std::pair("defect", scenario.defect.has_value()),
-                                       std::pair("brokers", scenario.brokers != 1),
-                                       std::pair("settings", !scenario.settings.empty())})
-    if (is_given)
-      mistakes.push_back({{1, 1}, "'" + std::string(name) + "' needs the simulated cluster"});
+    for (Mistake& it : bootstrap_refusals(scenario, variant))
+      if (std::ranges::find(mistakes, it) == mistakes.end()) mistakes.push_back(std::move(it));
   return mistakes;
 }
 
@@ -378,7 +368,19 @@ bool run_scenario(const Scenario& scenario, const RunOptions& options, Report& r
   for (const Variant& variant : scenario.variants) {
     RunOptions own = options;
     own.run_name += "-" + std::to_string(++number);
-    VariantRun run(scenario, variant, own, report);
+    if (const std::optional<std::string> reason = skip_reason(scenario, variant, own)) {
+      report.skipped(scenario, variant, *reason);
+      continue;
+    }
+    Result<OpenedWorld> opened = open_world(scenario, variant, own);
+    if (!opened) {
+      report.begin(scenario, variant, "no cluster", replay_command(scenario, own));
+      report.failure(opened.error().text);
+      report.end(0, {});
+      is_reachable = false;
+      continue;
+    }
+    VariantRun run(scenario, variant, own, std::move(*opened), report);
     run.run();
     is_reachable = is_reachable && run.is_reachable();
   }

@@ -1,6 +1,7 @@
 // Runs a scenario in each of its worlds, step by step, and reports.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -13,6 +14,8 @@
 
 namespace fencepost::scenario {
 
+class WorldSource;
+
 struct RunOptions {
   std::optional<std::uint64_t> seed;       // instead of the file's
   std::optional<std::string> as_version;   // for variants that name none
@@ -23,13 +26,18 @@ struct RunOptions {
   client::TcpTransport transport = client::TcpTransport();
   client::ConnectionOptions connection = {};
   std::string client_arguments = {};
+  WorldSource* source = nullptr;  // real clusters that can fail, instead of the simulated one
+  // On a real cluster, a variant with a longer `clock.advance` is skipped.
+  Duration wait_max = std::chrono::minutes(2);
+  std::function<void()> while_waiting = {};  // called regularly in a run against `bootstrap`
+  bool stops_at_mismatch = true;
 };
 
-// What a real cluster cannot be made to do; empty when the scenario can run on one.
+// What a cluster at `bootstrap` cannot be made to do; empty when every variant can run on one.
 std::vector<Mistake> refusals(const Scenario& scenario);
 
-// Runs all variants. What did not hold is in the report. False when the real cluster could not be
-// reached.
+// Runs all variants. What did not hold or was skipped is in the report. False when the real cluster
+// could not be reached.
 bool run_scenario(const Scenario& scenario, const RunOptions& options, Report& report);
 
 }  // namespace fencepost::scenario

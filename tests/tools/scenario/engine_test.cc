@@ -426,11 +426,10 @@ TEST_CASE("What a real cluster cannot be made to do is refused by step", "[tools
       "  - P.produce: {to: a-0, key: k, value: v}\n  - clock.advance: 1s\n"
       "  - hold: {api: EndTxn, as: x}\n");
   const std::vector<Mistake> mistakes = refusals(scenario);
-  REQUIRE(mistakes.size() == 3);
-  CHECK(mistakes[0].place.line == 6);
-  CHECK(mistakes[0].text.find("'clock.advance' needs the simulated cluster") == 0);
-  CHECK(mistakes[1].place.line == 7);
-  CHECK(mistakes[2].text.find("variant 'old'") == 0);
+  REQUIRE(mistakes.size() == 2);
+  CHECK(mistakes[0].place.line == 7);
+  CHECK(mistakes[0].text == "'hold' needs the simulated cluster");
+  CHECK(mistakes[1].text == "'as_version' needs the simulated cluster");
 }
 
 // ---- what befalls the cluster

@@ -5,4 +5,5 @@ scenario_sources += files(
   'observed_transport.cc',
   'real_world.cc',
   'stage.cc',
+  'world_choice.cc',
 )

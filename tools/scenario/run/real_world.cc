@@ -1,60 +1,48 @@
-// A real cluster as a world: TCP and the system's clock. Time passes whether or not a step waits.
-#include "client/system_clock.h"
-#include "client/tcp_transport.h"
-#include "tools/scenario/run/world.h"
+#include "tools/scenario/run/real_world.h"
+
+#include <algorithm>
+#include <asio/executor_work_guard.hpp>
 
 namespace fencepost::scenario {
 
-namespace {
+RealWorld::RealWorld(std::vector<client::Address> bootstrap,
+                     std::unique_ptr<client::Transport> transport,
+                     client::ConnectionOptions connection, std::function<void()> while_waiting)
+    : bootstrap_(std::move(bootstrap)),
+      network_(std::move(transport)),
+      connection_(std::move(connection)),
+      while_waiting_(std::move(while_waiting)) {}
 
-class RealWorld : public World {
- public:
-  RealWorld(std::vector<client::Address> bootstrap, client::TcpTransport transport,
-            client::ConnectionOptions connection)
-      : bootstrap_(std::move(bootstrap)),
-        network_(std::move(transport)),
-        connection_(std::move(connection)) {}
+void RealWorld::run_one(Duration timeout) {
+  if (while_waiting_) while_waiting_();
+  io_.restart();
+  io_.run_one_for(std::min(timeout, milliseconds(50)));
+}
 
-  asio::io_context& io() override { return io_; }
-  client::Transport& network() override { return network_; }
-  client::Clock& clock() override { return clock_; }
-  std::vector<client::Address> bootstrap() const override { return bootstrap_; }
-  client::ConnectionOptions connection() const override { return connection_; }
-  minibroker::Cluster* cluster() override { return nullptr; }
-
-  bool run_until(const std::function<bool()>& done) override {
-    while (!done()) {
-      io_.restart();
-      if (io_.run_one() == 0) return done();
-    }
-    return true;
+bool RealWorld::run_until(const std::function<bool()>& done) {
+  while (!done()) {
+    run_one(Duration::max());
+    if (io_.stopped()) return done();
   }
+  return true;
+}
 
-  // Markers are written within milliseconds of the answer to EndTxn.
-  void settle() override { advance(milliseconds(50)); }
+// Markers are written within milliseconds of the answer to EndTxn.
+void RealWorld::settle() {
+  advance(milliseconds(50));
+}
 
-  void advance(Duration duration) override {
-    io_.restart();
-    io_.run_for(duration);
-  }
-
-  bool can_be_copied() const override { return false; }
-  std::unique_ptr<World> copy() const override { return nullptr; }
-
- private:
-  std::vector<client::Address> bootstrap_;
-  client::SystemClock clock_;
-  client::TcpTransport network_;
-  client::ConnectionOptions connection_;
-  asio::io_context io_{1};
-};
-
-}  // namespace
+void RealWorld::advance(Duration duration) {
+  const auto keeps_waiting = asio::make_work_guard(io_);
+  const Instant end = clock_.now() + duration;
+  while (clock_.now() < end) run_one(end - clock_.now());
+}
 
 std::unique_ptr<World> make_real_world(std::vector<client::Address> bootstrap,
                                        client::TcpTransport transport,
                                        client::ConnectionOptions connection) {
-  return std::make_unique<RealWorld>(std::move(bootstrap), std::move(transport),
+  return std::make_unique<RealWorld>(std::move(bootstrap),
+                                     std::make_unique<client::TcpTransport>(std::move(transport)),
                                      std::move(connection));
 }
 

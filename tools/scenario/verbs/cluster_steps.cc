@@ -9,6 +9,7 @@
 #include "minibroker/handlers/error_answers.h"
 #include "protocol/error_code.h"
 #include "tools/scenario/parse/words.h"
+#include "tools/scenario/run/simulated_faults.h"
 
 namespace fencepost::scenario {
 
@@ -53,7 +54,7 @@ std::optional<int> number(const Arguments& arguments, const std::string& name) {
   return value ? std::optional(static_cast<int>(*value)) : std::nullopt;
 }
 
-ClusterStepResult add_rule(Cluster& cluster, const Step& step, const RuleVerb& verb) {
+ClusterStepResult add_rule(FaultTarget& cluster, const Step& step, const RuleVerb& verb) {
   const Arguments& arguments = step.arguments;
   FaultRule rule;
   rule.action = verb.action;
@@ -68,25 +69,25 @@ ClusterStepResult add_rule(Cluster& cluster, const Step& step, const RuleVerb& v
   rule.count = number(arguments, "count").value_or(1);
   rule.delay = arguments.duration("by").value_or(Duration{});
   if (const auto name = arguments.text("error")) rule.error = *protocol::parse_error_code(*name);
-  return {std::string(verb.remark), "", PlannedFault{cluster.faults().add(std::move(rule))}};
+  return {std::string(verb.remark), "", PlannedFault{cluster.add_rule(std::move(rule))}};
 }
 
 // ---- links
 
-ClusterStepResult change_links(Cluster& cluster, const Step& step, Instant now) {
+ClusterStepResult change_links(FaultTarget& cluster, const Step& step) {
   const std::vector<std::string> ones = step.arguments.texts("between");
   const std::vector<std::string> others = step.arguments.texts("and");
   if (ones.empty()) {
-    cluster.heal_all(now);
+    cluster.heal_all();
     return {"every link is healed"};
   }
   for (const std::string& one : ones)
     for (const std::string& other : others) {
       if (step.verb->name == "partition") {
-        cluster.cut(parse_party(one), parse_party(other), now);
+        cluster.cut(parse_party(one), parse_party(other));
       } else if (step.verb->name == "slow") {
         cluster.slow(parse_party(one), parse_party(other), *step.arguments.duration("latency"));
-      } else if (!cluster.heal(parse_party(one), parse_party(other), now)) {
+      } else if (!cluster.heal(parse_party(one), parse_party(other))) {
         return {"", "the link between " + one + " and " + other + " is neither cut nor slow"};
       }
     }
@@ -99,26 +100,25 @@ Unsynced unsynced_of(const Arguments& arguments) {
   return arguments.text("unsynced").value_or("kept") == "lost" ? Unsynced::lost : Unsynced::kept;
 }
 
-ClusterStepResult plan_crash(Cluster& cluster, const Arguments& arguments) {
+ClusterStepResult plan_crash(FaultTarget& cluster, const Arguments& arguments) {
   const std::uint64_t id = cluster.crash_at(
       {arguments.text("point").value_or(""), number(arguments, "broker"), arguments.text("of"),
        number(arguments, "skip").value_or(0), unsynced_of(arguments)});
   return {"waits for its moment", "", PlannedFault{id, true}};
 }
 
-ClusterStepResult change_broker(Cluster& cluster, const Step& step, Instant now) {
+ClusterStepResult change_broker(FaultTarget& cluster, const Step& step) {
   const std::string_view verb = step.verb->name;
   const int broker = number(step.arguments, "broker").value_or(0);
   bool is_done = false;
-  if (verb == "crash") is_done = cluster.crash(broker, unsynced_of(step.arguments), now);
-  if (verb == "restart") is_done = cluster.restart(broker, now);
-  if (verb == "pause") is_done = cluster.pause(broker, now);
-  if (verb == "resume") is_done = cluster.resume(broker, now);
+  if (verb == "crash") is_done = cluster.crash(broker, unsynced_of(step.arguments));
+  if (verb == "restart") is_done = cluster.restart(broker);
+  if (verb == "pause") is_done = cluster.pause(broker);
+  if (verb == "resume") is_done = cluster.resume(broker);
   if (verb == "sync") is_done = cluster.sync(broker);
   if (verb == "truncate") {
     const TopicPartition partition = step.arguments.partitions("partition").at(0);
-    is_done = cluster.truncate(broker, partition.topic, partition.partition,
-                               *step.arguments.integer("to"));
+    is_done = cluster.truncate(broker, partition, *step.arguments.integer("to"));
   }
   if (is_done) return {};
   return {"", "broker " + std::to_string(broker) + " is in no state to " + std::string(verb)};
@@ -126,23 +126,24 @@ ClusterStepResult change_broker(Cluster& cluster, const Step& step, Instant now)
 
 // ---- leaders
 
-ClusterStepResult elect(Cluster& cluster, const Step& step, Instant now) {
-  const Arguments& arguments = step.arguments;
-  const int broker = number(arguments, "broker").value_or(-1);
-  protocol::ErrorCode error = protocol::ErrorCode::none;
-  if (step.verb->name == "elect") {
-    const TopicPartition partition = arguments.partitions("partition").at(0);
-    error =
-        cluster.elect(partition.topic, partition.partition,
-                      minibroker::election_of(arguments.text("kind").value_or("")), broker, now);
-  } else {
-    const bool is_group = arguments.text("type").value_or("transaction") == "group";
-    error =
-        cluster.move_coordinator(is_group ? CoordinatorType::group : CoordinatorType::transaction,
-                                 arguments.text("of").value_or(""), broker, now);
-  }
-  if (error == protocol::ErrorCode::none) return {};
-  return {"", "the controller answers " + std::string(to_string(error))};
+TopicPartition partition_to_elect(FaultTarget& cluster, const Step& step) {
+  if (step.verb->name == "elect") return step.arguments.partitions("partition").at(0);
+  const std::string key = step.arguments.text("of").value_or("");
+  if (step.arguments.text("type") == "group")
+    return {minibroker::consumer_offsets_topic,
+            cluster.coordinator_partition(CoordinatorType::group, key)};
+  return {minibroker::transaction_state_topic,
+          cluster.coordinator_partition(CoordinatorType::transaction, key)};
+}
+
+ClusterStepResult elect(FaultTarget& cluster, const Step& step) {
+  const Result<protocol::ErrorCode> code =
+      cluster.elect(partition_to_elect(cluster, step),
+                    minibroker::election_of(step.arguments.text("kind").value_or("")),
+                    number(step.arguments, "broker").value_or(-1));
+  if (!code) return {"", code.error().text, {}, code.error().kind == ErrorKind::refused};
+  if (*code == protocol::ErrorCode::none) return {};
+  return {"", "the controller answers " + std::string(to_string(*code))};
 }
 
 // ---- names in the file
@@ -188,22 +189,22 @@ bool is_cluster_step(const VerbSpec& verb) {
          std::find(node_verbs.begin(), node_verbs.end(), verb.name) != node_verbs.end();
 }
 
-ClusterStepResult perform_cluster_step(Cluster& cluster, const Step& step, Instant now) {
+ClusterStepResult perform_cluster_step(FaultTarget& cluster, const Step& step) {
   const std::string_view verb = step.verb->name;
   if (const RuleVerb* rule = find_rule(*step.verb)) return add_rule(cluster, step, *rule);
   if (verb == "crash_at") return plan_crash(cluster, step.arguments);
-  if (verb == "partition" || verb == "slow" || verb == "heal")
-    return change_links(cluster, step, now);
-  if (verb == "elect" || verb == "move_coordinator") return elect(cluster, step, now);
-  return change_broker(cluster, step, now);
+  if (verb == "partition" || verb == "slow" || verb == "heal") return change_links(cluster, step);
+  if (verb == "elect" || verb == "move_coordinator") return elect(cluster, step);
+  return change_broker(cluster, step);
+}
+
+ClusterStepResult perform_cluster_step(Cluster& cluster, const Step& step, Instant now) {
+  SimulatedFaults faults(cluster, now);
+  return perform_cluster_step(faults, step);
 }
 
 bool has_never_happened(Cluster& cluster, const PlannedFault& fault) {
-  if (fault.is_crash) return cluster.cancel_crash(fault.id);
-  const FaultRule* rule = cluster.faults().find(fault.id);
-  const bool is_idle = rule != nullptr && rule->hits == 0;
-  cluster.faults().remove(fault.id);
-  return is_idle;
+  return SimulatedFaults(cluster, {}).cancel(fault);
 }
 
 void check_cluster_step(const Scenario& scenario, const Step& step, Mistakes& mistakes) {

@@ -1,4 +1,4 @@
-// Steps that befall the simulated cluster: rules for messages, crashes, links, elections. Each is
+// Steps that befall the cluster: rules for messages, crashes, links, elections. Each is
 // done at once; what follows from it, the steps after it show.
 #pragma once
 
@@ -8,28 +8,25 @@
 
 #include "minibroker/cluster.h"
 #include "tools/scenario/parse/parser_parts.h"
+#include "tools/scenario/run/fault_target.h"
 #include "tools/scenario/scenario.h"
 
 namespace fencepost::scenario {
-
-// A fault that waits for its message, or a crash for its moment.
-struct PlannedFault {
-  std::uint64_t id = 0;
-  bool is_crash = false;
-};
 
 // What a step did, for the report; `failure` when it could not be done.
 struct ClusterStepResult {
   std::string remark;
   std::string failure = {};
   std::optional<PlannedFault> planned = {};
+  bool is_unsupported = false;  // the failure is a limit of this cluster, not a wrong result
 };
 
-// Whether the verb is one of them, and so needs the simulated cluster.
+// Whether the verb is one of them, and so needs a FaultTarget.
 bool is_cluster_step(const VerbSpec& verb);
 
 // Does the step; the verb has to be one of them.
 ClusterStepResult perform_cluster_step(minibroker::Cluster& cluster, const Step& step, Instant now);
+ClusterStepResult perform_cluster_step(FaultTarget& cluster, const Step& step);
 
 // Takes the fault back. True when it has never happened; one that was released counts as happened.
 bool has_never_happened(minibroker::Cluster& cluster, const PlannedFault& fault);

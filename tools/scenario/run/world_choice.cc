@@ -1,0 +1,92 @@
+#include "tools/scenario/run/world_choice.h"
+
+#include <fmt/format.h>
+
+#include "tools/scenario/parse/settings.h"
+#include "tools/scenario/run/real_world.h"
+#include "tools/scenario/run/stage.h"
+#include "tools/scenario/verbs/cluster_steps.h"
+
+namespace fencepost::scenario {
+
+namespace {
+
+std::optional<std::string> simulation_only(const Scenario& scenario, const Variant& variant) {
+  if (const auto& defect = variant.defect ? variant.defect : scenario.defect)
+    return "only the simulation can inject the defect " + *defect;
+  for (const std::string& name : simulated_setting_names())
+    if (scenario.settings.contains(name) || variant.settings.contains(name))
+      return "only the simulation has the setting " + name;
+  return std::nullopt;
+}
+
+// A shortened wait would confirm nothing about what happens in the full time.
+std::optional<std::string> excessive_wait(const Scenario& scenario, const Variant& variant,
+                                          Duration wait_max) {
+  const auto in_seconds = [](Duration it) { return std::chrono::duration<double>(it).count(); };
+  std::optional<std::string> reason;
+  Duration longest = wait_max;
+  for (const Step& step : scenario.steps) {
+    if (step.verb->name != "clock.advance" || !step.runs_in(variant.name)) continue;
+    const Duration wait = step.arguments.duration("by").value_or(Duration{});
+    if (wait <= longest) continue;
+    longest = wait;
+    reason = fmt::format("line {} waits {}s, and --max-wait is {}s", step.place.line,
+                         in_seconds(wait), in_seconds(wait_max));
+  }
+  return reason;
+}
+
+std::string describe_simulation(const minibroker::ClusterSettings& settings) {
+  std::string brokers = settings.era.name;
+  for (const minibroker::DefectInfo& it : minibroker::defects())
+    if (settings.era.has(it.defect)) brokers += " with " + std::string(it.name);
+  return fmt::format("{}, {} broker{}, seed {}", brokers, settings.broker_count,
+                     settings.broker_count == 1 ? "" : "s", settings.seed);
+}
+
+}  // namespace
+
+std::vector<Mistake> bootstrap_refusals(const Scenario& scenario, const Variant& variant) {
+  std::vector<Mistake> mistakes;
+  const auto add = [&mistakes](Place place, std::string_view what) {
+    mistakes.push_back({place, fmt::format("'{}' needs the simulated cluster", what)});
+  };
+  for (const Step& step : scenario.steps)
+    if (is_cluster_step(*step.verb) && step.runs_in(variant.name)) add(step.place, step.verb->name);
+  if (variant.as_version || scenario.as_version) add(variant.place, "as_version");
+  if (variant.defect || scenario.defect) add(variant.place, "defect");
+  if (variant.brokers || scenario.brokers != 1) add(variant.place, "brokers");
+  if (!variant.settings.empty() || !scenario.settings.empty()) add(variant.place, "settings");
+  return mistakes;
+}
+
+std::optional<std::string> skip_reason(const Scenario& scenario, const Variant& variant,
+                                       const RunOptions& options) {
+  if (options.source == nullptr && options.bootstrap.empty()) return std::nullopt;
+  if (auto reason = simulation_only(scenario, variant)) return reason;
+  if (options.source != nullptr) {
+    if (auto reason = options.source->skip_reason(scenario, variant)) return reason;
+  } else if (const auto refused = bootstrap_refusals(scenario, variant); !refused.empty()) {
+    return refused.front().text + " or --kafka";
+  }
+  return excessive_wait(scenario, variant, options.wait_max);
+}
+
+Result<OpenedWorld> open_world(const Scenario& scenario, const Variant& variant,
+                               const RunOptions& options) {
+  if (options.source != nullptr) return options.source->open(scenario, variant);
+  if (!options.bootstrap.empty())
+    return OpenedWorld{
+        .world = std::make_unique<RealWorld>(
+            options.bootstrap, std::make_unique<client::TcpTransport>(options.transport),
+            options.connection, options.while_waiting),
+        .description = "against " + options.bootstrap_text,
+        .name_prefix = options.run_name + "-",
+        .has_topics = false};
+  const minibroker::ClusterSettings settings =
+      cluster_settings(scenario, variant, options.as_version, options.seed);
+  return OpenedWorld{make_simulated_world(settings), describe_simulation(settings)};
+}
+
+}  // namespace fencepost::scenario

@@ -1,0 +1,20 @@
+// Chooses where a variant runs: in the simulation, on an existing cluster, on a cluster from a
+// WorldSource, or nowhere.
+#pragma once
+
+#include "tools/scenario/engine.h"
+#include "tools/scenario/run/world_source.h"
+
+namespace fencepost::scenario {
+
+// What the variant needs and an existing cluster cannot be made to do.
+std::vector<Mistake> bootstrap_refusals(const Scenario& scenario, const Variant& variant);
+
+// Why the variant cannot run with these options, if it cannot.
+std::optional<std::string> skip_reason(const Scenario& scenario, const Variant& variant,
+                                       const RunOptions& options);
+
+Result<OpenedWorld> open_world(const Scenario& scenario, const Variant& variant,
+                               const RunOptions& options);
+
+}  // namespace fencepost::scenario

@@ -1,0 +1,33 @@
+// Provides real clusters to the engine, which itself starts no process.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "tools/scenario/run/fault_target.h"
+#include "tools/scenario/run/world.h"
+#include "tools/scenario/scenario.h"
+
+namespace fencepost::scenario {
+
+// The world of one variant.
+struct OpenedWorld {
+  std::unique_ptr<World> world;
+  std::string description;        // "Kafka 4.4.0, 2 brokers"
+  std::string name_prefix = {};   // for topics, groups and transactional ids
+  FaultTarget* faults = nullptr;  // of a real cluster; lives as long as `world`
+  bool has_topics = true;         // false: the engine creates the scenario's topics
+};
+
+class WorldSource {
+ public:
+  virtual ~WorldSource() = default;
+  // Why the variant cannot run here, if it cannot.
+  virtual std::optional<std::string> skip_reason(const Scenario& scenario,
+                                                 const Variant& variant) const = 0;
+  // The previous world must have been destroyed. An error means that no cluster is available.
+  virtual Result<OpenedWorld> open(const Scenario& scenario, const Variant& variant) = 0;
+};
+
+}  // namespace fencepost::scenario
