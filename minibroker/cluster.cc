@@ -9,11 +9,14 @@ namespace fencepost::minibroker {
 
 Cluster::Cluster(ClusterSettings settings) : world_(std::make_unique<World>(std::move(settings))) {}
 Cluster::~Cluster() = default;
-Cluster::Cluster(const Cluster& other) : world_(std::make_unique<World>(*other.world_)) {}
+Cluster::Cluster(const Cluster& other) : world_(std::make_unique<World>(*other.world_)) {
+  observe(nullptr);
+}
 Cluster& Cluster::operator=(const Cluster& other) {
   if (this == &other) return *this;
   world_ = std::make_unique<World>(*other.world_);
   files_.reset();
+  observe(nullptr);
   return *this;
 }
 Cluster::Cluster(Cluster&&) noexcept = default;
@@ -182,6 +185,13 @@ int Cluster::coordinator_partition(CoordinatorType type, const std::string& key)
                ? world_->settings().transaction_state_log_num_partitions
                : world_->settings().offsets_topic_num_partitions);
 }
+bool Cluster::expire_transaction(const std::string& transactional_id, Instant now) {
+  return world_->expire_transaction(transactional_id, now);
+}
+bool Cluster::expire_member(const std::string& group_id, const std::string& member_id,
+                            Instant now) {
+  return world_->expire_member(group_id, member_id, now);
+}
 
 std::uint64_t Cluster::crash_at(sim::Cut cut) {
   return world_->cuts().add(std::move(cut));
@@ -226,6 +236,18 @@ std::vector<TransactionState> Cluster::transactions() const {
 }
 std::vector<GroupState> Cluster::groups() const {
   return world_->groups();
+}
+void Cluster::keep_history(std::size_t bytes_max, std::int64_t last_id) {
+  world_->keep_history(bytes_max, last_id);
+}
+const sim::History* Cluster::history() const {
+  return world_->history();
+}
+NamesByNumber Cluster::names(int broker_id) const {
+  return world_->names(broker_id);
+}
+void Cluster::observe(sim::Observer* observer) {
+  world_->cuts().observe(observer);
 }
 std::uint64_t Cluster::digest() const {
   return world_->digest();

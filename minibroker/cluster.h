@@ -62,6 +62,11 @@ using protocol::CoordinatorType;
 
 class ClusterFiles;
 class World;
+struct NamesByNumber;
+namespace sim {
+class History;
+class Observer;
+}  // namespace sim
 
 // A plain value: a copy is a second cluster with the same past, for a few microseconds and some
 // kilobytes, because what has been written is shared. A copy has no disks.
@@ -176,6 +181,12 @@ class Cluster {
                                        Instant now);
   // The partition of the internal topic that the id or group belongs to.
   int coordinator_partition(CoordinatorType type, const std::string& key) const;
+  // Aborts the transaction and bumps the epoch, as its timeout would. False unless it is Ongoing at
+  // a running coordinator, with no change pending.
+  bool expire_transaction(const std::string& transactional_id, Instant now);
+  // Removes the member, as its session timeout would. False if no running coordinator knows it, or
+  // if it waits for a JoinGroup or SyncGroup response.
+  bool expire_member(const std::string& group_id, const std::string& member_id, Instant now);
 
   // ---- crashes at named moments (sim/cut_points.h)
 
@@ -206,6 +217,15 @@ class Cluster {
   std::vector<ProducerState> producers(const std::string& topic, int index) const;
   std::vector<TransactionState> transactions() const;
   std::vector<GroupState> groups() const;
+  // Starts an empty history (sim/history.h) whose ids follow `last_id`; 0 bytes turn it off.
+  void keep_history(std::size_t bytes_max, std::int64_t last_id = 0);
+  // Null while none is kept.
+  const sim::History* history() const;
+  // Resolves the ids in requests to that broker (sim/message_facts.h), while this cluster lives.
+  NamesByNumber names(int broker_id) const;
+  // Null ends the observation. A copy of the cluster has no observer.
+  void observe(sim::Observer* observer);
+  const World& world() const { return *world_; }
   // Of everything that decides: logs, coordinators, messages in flight.
   std::uint64_t digest() const;
   // Equal where a power failure of all brokers leaves the same on their disks, beyond what the

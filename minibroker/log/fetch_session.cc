@@ -245,10 +245,16 @@ std::int32_t FetchSessions::new_id() {
 
 std::vector<std::string> FetchSessions::topics_of(std::int32_t session_id) const {
   std::vector<std::string> topics;
+  for (TopicPartition& it : partitions_of(session_id)) topics.push_back(std::move(it.topic));
+  return topics;
+}
+
+std::vector<TopicPartition> FetchSessions::partitions_of(std::int32_t session_id) const {
+  std::vector<TopicPartition> partitions;
   if (const auto session = sessions_.find(session_id); session != sessions_.end())
     for (const auto& [place, partition] : session->second.partitions)
-      topics.push_back(partition.target.topic);
-  return topics;
+      partitions.push_back({partition.target.topic, partition.target.wanted.partition});
+  return partitions;
 }
 
 void FetchSessions::add_to(Digest& digest) const {

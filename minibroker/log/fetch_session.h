@@ -17,6 +17,7 @@
 #include "protocol/base/uuid.h"
 #include "protocol/error_code.h"
 #include "protocol/messages/fetch.h"
+#include "protocol/topic_partition.h"
 
 namespace fencepost::minibroker {
 
@@ -83,6 +84,7 @@ class FetchSessions {
   std::size_t size() const { return sessions_.size(); }
   // What a session asks for, by name; nothing when there is none with that id.
   std::vector<std::string> topics_of(std::int32_t session_id) const;
+  std::vector<TopicPartition> partitions_of(std::int32_t session_id) const;
   void add_to(Digest& digest) const;
 
   static constexpr std::int16_t topic_ids_version_min = 13;

@@ -52,4 +52,20 @@ Result<Cluster> start_cluster(ClusterSettings settings, const std::string& data_
   return started;
 }
 
+Result<Cluster> start_empty_cluster(ClusterSettings settings, const std::string& data_directory,
+                                    const std::shared_ptr<FileStorage>& storage) {
+  if (!storage) return Cluster(std::move(settings));
+  Disks disks;
+  for (int id = 1; id <= settings.broker_count; ++id) {
+    disks[id] = std::make_shared<StorageFolder>(storage, folder_of(id));
+    // The folder itself may be a mount point.
+    for (const std::string& name : disks[id]->list(""))
+      if (name != "lost+found/") disks[id]->remove(name.substr(0, name.find('/')));
+  }
+  if (Result<void> removed = storage->sync(); !removed) return removed.error();
+  settings.log_directory = absolute(data_directory);
+  std::vector<std::string> notes;
+  return Cluster::open(std::move(settings), disks, notes);
+}
+
 }  // namespace fencepost::minibroker::server

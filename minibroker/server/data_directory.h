@@ -26,5 +26,8 @@ struct DataDirectory {
 Result<Cluster> start_cluster(ClusterSettings settings, const std::string& data_directory,
                               const std::function<void(std::string_view line)>& notice,
                               std::shared_ptr<FileStorage>& storage);
+// Deletes the brokers' files in `storage`, which may be null, and starts a cluster there.
+Result<Cluster> start_empty_cluster(ClusterSettings settings, const std::string& data_directory,
+                                    const std::shared_ptr<FileStorage>& storage);
 
 }  // namespace fencepost::minibroker::server

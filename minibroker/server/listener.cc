@@ -26,6 +26,10 @@ bool is_every_address(const std::string& host) {
   return !error && address.is_unspecified();
 }
 
+Error not_a_listener(std::string_view text, const std::string& what) {
+  return invalid_argument("'" + std::string(text) + "' is not a listener: " + what);
+}
+
 }  // namespace
 
 Result<std::vector<ListenerSettings>> listeners_of(const ServerSettings& settings,
@@ -33,46 +37,48 @@ Result<std::vector<ListenerSettings>> listeners_of(const ServerSettings& setting
   std::vector<ListenerSettings> listeners = settings.listeners;
   if (listeners.empty())
     listeners.push_back({security::Protocol::plaintext, settings.host, settings.port});
-  std::set<security::Protocol> protocols;
-  for (const ListenerSettings& listener : listeners) {
-    if (!protocols.insert(listener.protocol).second)
-      return invalid_argument("there are two listeners for " +
-                              std::string(to_string(listener.protocol)));
-    if (Result<void> checked = check_first_port(listener.port, broker_count); !checked.ok())
-      return checked.error();
-    const std::string& advertised =
-        settings.advertised_host.empty() ? listener.host : settings.advertised_host;
-    if (is_every_address(advertised))
-      return invalid_argument("no client can connect to " + advertised +
-                              "; name the host that they are to connect to (--advertised-host)");
-  }
-  if (!settings.advertised_port) return listeners;
-  if (listeners.size() > 1)
+  if (settings.advertised_port && listeners.size() > 1)
     return invalid_argument("an advertised port is that of one listener, and there are " +
                             std::to_string(listeners.size()));
-  if (Result<void> checked = check_first_port(*settings.advertised_port, broker_count);
-      !checked.ok())
-    return checked.error();
+  std::set<std::string> names;
+  for (ListenerSettings& listener : listeners) {
+    if (listener.name.empty()) listener.name = to_string(listener.protocol);
+    if (!names.insert(listener.name).second)
+      return invalid_argument("there are two listeners for " + listener.name);
+    if (!settings.advertised_host.empty()) listener.advertised_host = settings.advertised_host;
+    if (listener.advertised_host.empty()) listener.advertised_host = listener.host;
+    if (settings.advertised_port) listener.advertised_port = settings.advertised_port;
+    for (const int port : {listener.port, listener.advertised_port.value_or(0)})
+      if (Result<void> checked = check_first_port(port, broker_count); !checked.ok())
+        return checked.error();
+    if (is_every_address(listener.advertised_host))
+      return invalid_argument("no client can connect to " + listener.advertised_host +
+                              "; name the host that they are to connect to (--advertised-host)");
+  }
   return listeners;
 }
 
 Result<ListenerSettings> parse_listener(std::string_view text) {
-  const auto wrong = [&](const std::string& what) {
-    return invalid_argument("'" + std::string(text) + "' is not a listener: " + what);
-  };
+  Result<ListenerSettings> listener = parse_named_listener(text);
+  if (!listener) return listener;
+  const std::string name = std::exchange(listener->name, {});
+  if (const auto protocol = security::find_protocol(name)) {
+    listener->protocol = *protocol;
+    return listener;
+  }
+  std::vector<std::string_view> names;
+  for (const auto it : security::protocols) names.push_back(to_string(it));
+  return not_a_listener(text, "the protocol can be PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL" +
+                                  did_you_mean(name, names));
+}
+
+Result<ListenerSettings> parse_named_listener(std::string_view text) {
+  const auto wrong = [&](const std::string& what) { return not_a_listener(text, what); };
   const std::size_t slashes = text.find("://");
-  if (slashes == std::string_view::npos) return wrong("write PROTOCOL://HOST:PORT");
+  if (slashes == std::string_view::npos || slashes == 0) return wrong("write PROTOCOL://HOST:PORT");
   ListenerSettings listener;
   // In capitals or not, as Kafka has it.
-  const std::string name = upper_case(text.substr(0, slashes));
-  if (const auto protocol = security::find_protocol(name)) {
-    listener.protocol = *protocol;
-  } else {
-    std::vector<std::string_view> names;
-    for (const auto it : security::protocols) names.push_back(to_string(it));
-    return wrong("the protocol can be PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL" +
-                 did_you_mean(name, names));
-  }
+  listener.name = upper_case(text.substr(0, slashes));
   const std::string_view address = text.substr(slashes + 3);
   const std::size_t colon = address.rfind(':');
   if (colon == std::string_view::npos) return wrong("the port is missing");

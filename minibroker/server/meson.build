@@ -17,6 +17,7 @@ minibroker_server_lib = static_library('minibroker_server', files(
     'frame_reader.cc',
     'listener.cc',
     'saver.cc',
+    'served_cluster.cc',
     'server.cc',
     'write_queue.cc',
     'file_role.cc',

@@ -21,6 +21,7 @@
 #include "minibroker/server/data_directory.h"
 #include "minibroker/server/loop_calls.h"
 #include "minibroker/server/saver.h"
+#include "minibroker/server/served_cluster.h"
 #include "minibroker/server/wall_clock.h"
 
 namespace fencepost::minibroker::server {
@@ -38,16 +39,9 @@ constexpr std::chrono::microseconds wakeful_time(50);
 // Above this many bytes of requests that wait for an earlier one no further request is read.
 constexpr std::size_t waiting_bytes_max = 16 * 1024 * 1024;
 
-Error cannot_listen(const std::string& host, int port, const asio::error_code& error) {
-  return {ErrorKind::cannot_connect,
-          "cannot listen on " + host + ":" + std::to_string(port) + ": " + error.message(),
-          0,
-          {}};
-}
-
 }  // namespace
 
-class Server::Loop final : public ConnectionOwner, public ControlledCluster {
+class Server::Loop final : public ConnectionOwner {
  public:
   // `started` is the cluster of these settings; `storage` is that of its disks, if it has some.
   Loop(const ClusterSettings& cluster, Cluster started, std::shared_ptr<FileStorage> storage,
@@ -60,7 +54,8 @@ class Server::Loop final : public ConnectionOwner, public ControlledCluster {
         limits_(static_cast<std::size_t>(cluster.max_connections), cluster.max_connections_per_ip,
                 first_reserved_descriptor()),
         clock_(clock),
-        cluster_(std::move(started)) {
+        served_(cluster, std::move(started), storage, clock, settings_,
+                [this] { disconnect_all(); }) {
     if (storage) saver_.emplace(context_, cluster_, std::move(storage), settings_.fsync);
   }
 
@@ -71,19 +66,14 @@ class Server::Loop final : public ConnectionOwner, public ControlledCluster {
   }
   Result<void> call(const std::function<void(ControlledCluster&)>& work) {
     return calls_.call([&] {
-      work(*this);
+      work(served_);
       turn();
     });
   }
-  const std::vector<Listener>& listeners() const { return listeners_; }
+  const std::vector<Listener>& listeners() const { return served_.listeners(); }
   std::optional<int> control_port() const {
     return control_ ? std::optional(control_->port()) : std::nullopt;
   }
-
-  Cluster& cluster() override { return cluster_; }
-  Instant now() const override { return has_manual_clock() ? manual_now_ : clock_.now(); }
-  bool has_manual_clock() const override { return settings_.has_manual_clock; }
-  void advance(Duration duration) override { manual_now_ += duration; }
 
   bool may_read(const Connection& connection) override;
   void secured(Connection& connection, std::string principal) override;
@@ -101,6 +91,7 @@ class Server::Loop final : public ConnectionOwner, public ControlledCluster {
  private:
   struct Door {
     int broker_id;
+    std::string name;
     security::Protocol protocol;
     tcp::acceptor acceptor;
     asio::steady_timer retry;
@@ -130,6 +121,8 @@ class Server::Loop final : public ConnectionOwner, public ControlledCluster {
   void carry_out(std::vector<Output> outputs);
   void arm_timer();
   void sweep_idle();
+  void disconnect_all();
+  Instant now() const { return served_.now(); }
   void debug(const std::string& line) const {
     if (settings_.debug) settings_.debug(line);
   }
@@ -141,9 +134,8 @@ class Server::Loop final : public ConnectionOwner, public ControlledCluster {
   Duration idle_max_;
   ConnectionLimits limits_;
   WallClock clock_;
-  Instant manual_now_ = clock_.now();
-  Cluster cluster_;
-
+  ServedCluster served_;
+  Cluster& cluster_ = served_.cluster();
   bool is_turn_due_ = false;
 
   asio::io_context context_{1};
@@ -155,7 +147,6 @@ class Server::Loop final : public ConnectionOwner, public ControlledCluster {
   std::optional<Instant> timer_due_;
   asio::steady_timer idle_timer_{context_};
   std::deque<Door> doors_;
-  std::vector<Listener> listeners_;
   std::optional<protocol::tls::Context> tls_;
   asio::steady_timer guest_timer_{context_};
   std::map<const Connection*, Guest> guests_;
@@ -195,7 +186,7 @@ Result<void> Server::Loop::listen_for_control() {
       turn();
     });
   };
-  auto listening = ControlServer::listen(settings_.control_host, *settings_.control_port, *this,
+  auto listening = ControlServer::listen(settings_.control_host, *settings_.control_port, served_,
                                          post, settings_.control_page, settings_.control_token);
   if (!listening.ok()) return listening.error();
   control_ = std::move(*listening);
@@ -225,17 +216,19 @@ Result<void> Server::Loop::open_door(int broker_id, const ListenerSettings& list
   if (!error) acceptor.set_option(tcp::acceptor::reuse_address(true), error);
   if (!error) acceptor.bind(endpoint, error);
   if (!error) acceptor.listen(tcp::acceptor::max_listen_connections, error);
-  if (error) return cannot_listen(listener.host, endpoint.port(), error);
+  if (error) {
+    const std::string address = listener.host + ":" + std::to_string(endpoint.port());
+    return Error{
+        ErrorKind::cannot_connect, "cannot listen on " + address + ": " + error.message(), 0, {}};
+  }
 
-  const int port = settings_.advertised_port ? *settings_.advertised_port + broker_id - 1
-                                             : acceptor.local_endpoint(error).port();
-  const std::string& host =
-      settings_.advertised_host.empty() ? listener.host : settings_.advertised_host;
-  const std::string name(to_string(listener.protocol));
-  cluster_.set_advertised(broker_id, host, port, name);
-  listeners_.push_back({broker_id, name, host, port});
-  doors_.push_back(
-      {broker_id, listener.protocol, std::move(acceptor), asio::steady_timer(context_)});
+  const int bound_port = acceptor.local_endpoint(error).port();
+  const int port =
+      listener.advertised_port ? *listener.advertised_port + broker_id - 1 : bound_port;
+  served_.advertise(
+      {broker_id, listener.name, listener.advertised_host, port, listener.protocol, bound_port});
+  doors_.push_back({broker_id, listener.name, listener.protocol, std::move(acceptor),
+                    asio::steady_timer(context_)});
   return {};
 }
 
@@ -252,12 +245,16 @@ Result<void> Server::Loop::run() {
   calls_.finish();
   control_.reset();
   doors_.clear();
-  while (!guests_.empty()) std::shared_ptr(guests_.begin()->second.connection)->end("");
-  while (!connections_.empty()) std::shared_ptr(connections_.begin()->second)->end("");
+  disconnect_all();
   if (!saver_) return {};
   saver_->save_all();
   if (saver_->failure()) return *saver_->failure();
   return {};
+}
+
+void Server::Loop::disconnect_all() {
+  while (!guests_.empty()) std::shared_ptr(guests_.begin()->second.connection)->end("");
+  while (!connections_.empty()) std::shared_ptr(connections_.begin()->second)->end("");
 }
 
 // Who has just been answered often asks again within microseconds; to wake a process that has gone
@@ -301,7 +298,7 @@ void Server::Loop::accepted(Door& door, tcp::socket socket) {
   security::Origin origin;
   origin.address = client.address().to_string();
   origin.protocol = door.protocol;
-  origin.listener = std::string(to_string(door.protocol));
+  origin.listener = door.name;
   const std::string refusal = limits_.refusal_of(origin.address, socket.native_handle());
   if (!refusal.empty()) return debug("refused a connection: " + refusal);
   const bool has_tls = security::uses_tls(door.protocol);
@@ -412,7 +409,7 @@ void Server::Loop::turn() {
   const std::vector<Event> events = cluster_.take_events();
   for (const Event& event : events) debug(event.text);
   if (control_) control_->turned(events);
-  if (!has_manual_clock()) arm_timer();
+  if (!settings_.has_manual_clock) arm_timer();
 }
 
 // Queues everything before writing anything: answers that go out together cost one write.

@@ -12,6 +12,7 @@
 #include "minibroker/cluster.h"
 #include "minibroker/security/protocol_names.h"
 #include "minibroker/server/fsync.h"
+#include "minibroker/server/timeline_source.h"
 #include "minibroker/settings.h"
 #include "protocol/base/result.h"
 #include "protocol/tls/session.h"
@@ -22,11 +23,17 @@ namespace fencepost::minibroker::server {
 struct ListenerSettings {
   security::Protocol protocol = security::Protocol::plaintext;
   std::string host = "127.0.0.1";
-  int port = 9092;  // of the first broker, the others follow; 0: free ones
+  int port = 9092;        // of the first broker, the others follow; 0: free ones
+  std::string name = {};  // "INTERNAL"; empty: the protocol's name
+  // What clients of this listener are told, unless ServerSettings overrides it.
+  std::string advertised_host = {};
+  std::optional<int> advertised_port = {};  // of the first broker, the others follow
 };
 
 // "SASL_SSL://127.0.0.1:9093". Error invalid_argument names what can stand there.
 Result<ListenerSettings> parse_listener(std::string_view text);
+// "INTERNAL://:29092", with any name. The caller sets the protocol.
+Result<ListenerSettings> parse_named_listener(std::string_view text);
 
 struct ServerSettings {
   std::string host = "127.0.0.1";  // to listen on
@@ -34,7 +41,7 @@ struct ServerSettings {
   // What clients are told instead, where they come from outside of a container or network.
   std::string advertised_host = {};
   std::optional<int> advertised_port = {};  // of the first broker, the others follow
-  // Instead of `host` and `port`, if there are any; no two of the same protocol.
+  // Instead of `host` and `port`, if there are any; no two of the same name.
   std::vector<ListenerSettings> listeners = {};
   // For listeners with TLS.
   std::optional<protocol::tls::ContextSettings> tls = {};
@@ -59,10 +66,18 @@ struct ServerSettings {
   std::function<void(std::string_view line)> debug = {};
   // If not empty, every request to the control API must present this token.
   std::string control_token = {};
+  // Memory for the request history; 0 turns it off. Unset: default_history_bytes, as soon as there
+  // is a control port or a ClusterControl.
+  std::optional<std::size_t> history_bytes_max = {};
+  // Served at /v1/timeline; may be null.
+  std::shared_ptr<TimelineSource> timeline = {};
 };
 
-// The listeners of these settings, as they can be. Errors: invalid_argument for two of the same
-// protocol, for ports that cannot be, and for what no client could connect to.
+constexpr std::size_t default_history_bytes = std::size_t{32} << 20;
+
+// The listeners of these settings, with names and advertised hosts filled in. Errors:
+// invalid_argument for two of the same name, for ports that cannot be, and for what no client could
+// connect to.
 Result<std::vector<ListenerSettings>> listeners_of(const ServerSettings& settings,
                                                    int broker_count);
 
@@ -72,6 +87,8 @@ struct Listener {
   std::string name;  // "SASL_SSL"
   std::string host;
   int port = 0;
+  security::Protocol protocol = security::Protocol::plaintext;
+  int bound_port = 0;  // that the server listens on
 };
 
 class ControlledCluster;

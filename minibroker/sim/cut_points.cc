@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "minibroker/sim/observer.h"
 #include "protocol/base/check.h"
 
 namespace fencepost::minibroker::sim {
@@ -64,6 +65,7 @@ bool CutPlan::remove(std::uint64_t id) {
 }
 
 bool CutPlan::reach(int broker_id, std::string_view point, std::string_view subject) {
+  if (observer_ != nullptr && point.starts_with("before_")) observer_->on_progress();
   if (is_noting_) moments_.push_back({broker_id, std::string(point), std::string(subject)});
   for (auto entry = cuts_.begin(); entry != cuts_.end(); ++entry) {
     if (!is_at(entry->cut, broker_id, point, subject)) continue;

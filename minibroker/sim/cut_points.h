@@ -26,6 +26,8 @@
 
 namespace fencepost::minibroker::sim {
 
+class Observer;
+
 // What a crash leaves of what was written but not synced to disk.
 enum class Unsynced { kept, lost };
 
@@ -63,8 +65,11 @@ class CutPlan {
   // From now on every moment is noted, in the order in which they come.
   void note_moments() { is_noting_ = true; }
   std::vector<Moment> take_moments() { return std::exchange(moments_, {}); }
+  // The cluster's observer is kept here, where brokers reach it in the middle of a step.
+  void observe(Observer* observer) { observer_ = observer; }
+  Observer* observer() const { return observer_; }
   // Whether anybody wants to know of moments at all.
-  bool is_interested() const { return is_noting_ || !cuts_.empty(); }
+  bool is_interested() const { return is_noting_ || observer_ != nullptr || !cuts_.empty(); }
 
   // A broker is at that moment; true when it is to crash there. The cut is used up.
   bool reach(int broker_id, std::string_view point, std::string_view subject);
@@ -84,6 +89,7 @@ class CutPlan {
   std::vector<Moment> moments_;
   bool is_noting_ = false;
   std::uint64_t last_id_ = 0;
+  Observer* observer_ = nullptr;
 };
 
 }  // namespace fencepost::minibroker::sim

@@ -15,6 +15,17 @@ bool includes(const std::vector<std::string>& list, const std::optional<std::str
   return !wanted || std::ranges::find(list, *wanted) != list.end();
 }
 
+bool includes(const std::vector<std::string>& ids, const std::optional<IdPattern>& pattern) {
+  return !pattern ||
+         std::ranges::any_of(ids, [&](const std::string& id) { return pattern->matches(id); });
+}
+
+bool names_partition(const MessageFacts& facts, const FaultRule& rule) {
+  return !rule.partition || std::ranges::any_of(facts.partitions, [&](const TopicPartition& it) {
+    return it.partition == rule.partition && (!rule.topic || it.topic == rule.topic);
+  });
+}
+
 }  // namespace
 
 std::string_view to_string(FaultAction action) {
@@ -37,7 +48,11 @@ bool FaultRule::matches(const MessageFacts& facts) const {
          includes(facts.transactional_ids, transactional_id) &&
          includes(facts.group_ids, group_id) &&
          (!from_broker || *from_broker == facts.from_broker) &&
-         (!to_broker || *to_broker == facts.to_broker);
+         (!to_broker || *to_broker == facts.to_broker) && names_partition(facts, *this) &&
+         (!listener || *listener == facts.listener) &&
+         (!client_id_pattern || client_id_pattern->matches(facts.client_id)) &&
+         includes(facts.transactional_ids, transactional_id_pattern) &&
+         includes(facts.group_ids, group_id_pattern);
 }
 
 std::uint64_t FaultPlan::add(FaultRule rule) {
@@ -78,13 +93,26 @@ void FaultPlan::add_to(Digest& digest) const {
     digest.add(rule.group_id.value_or(""));
     digest.add(rule.to_broker.value_or(-1));
     digest.add(rule.count);
+    if (rule.skipped < rule.skip) digest.add("skip " + std::to_string(rule.skip - rule.skipped));
+    if (rule.partition) digest.add("partition " + std::to_string(*rule.partition));
+    if (rule.listener) digest.add("listener " + *rule.listener);
+    if (rule.client_id_pattern) digest.add("client " + rule.client_id_pattern->text());
+    if (rule.transactional_id_pattern)
+      digest.add("transaction " + rule.transactional_id_pattern->text());
+    if (rule.group_id_pattern) digest.add("group " + rule.group_id_pattern->text());
   }
 }
 
 std::optional<FaultRule> FaultPlan::take(const MessageFacts& facts) {
-  const auto found =
-      std::ranges::find_if(rules_, [&](const FaultRule& rule) { return rule.matches(facts); });
-  if (found == rules_.end()) return std::nullopt;
+  FaultRule* found = nullptr;
+  for (FaultRule& rule : rules_) {
+    if (!rule.matches(facts)) continue;
+    if (rule.skipped < rule.skip)
+      ++rule.skipped;
+    else if (found == nullptr)
+      found = &rule;
+  }
+  if (found == nullptr) return std::nullopt;
   ++found->hits;
   if (found->count > 0) --found->count;
   return *found;

@@ -9,10 +9,12 @@
 #include <string_view>
 #include <vector>
 
+#include "minibroker/sim/id_pattern.h"
 #include "protocol/api.h"
 #include "protocol/base/digest.h"
 #include "protocol/base/time.h"
 #include "protocol/error_code.h"
+#include "protocol/topic_partition.h"
 
 namespace fencepost::minibroker::sim {
 
@@ -44,6 +46,8 @@ struct MessageFacts {
   std::vector<std::string> group_ids;
   int from_broker = -1;  // -1: from a client
   int to_broker = -1;
+  std::vector<TopicPartition> partitions = {};
+  std::string listener = {};  // empty between brokers
 };
 
 struct FaultRule {
@@ -61,6 +65,15 @@ struct FaultRule {
   Duration delay{};
   protocol::ErrorCode error = protocol::ErrorCode::none;
   int hits = 0;  // how many messages it has taken
+  // How many matching requests come before the first that it takes, whatever other rules do to
+  // them.
+  int skip = 0;
+  int skipped = 0;
+  std::optional<std::int32_t> partition = {};  // of `topic`, or else of any topic
+  std::optional<std::string> listener = {};
+  std::optional<IdPattern> client_id_pattern = {};
+  std::optional<IdPattern> transactional_id_pattern = {};
+  std::optional<IdPattern> group_id_pattern = {};
 
   bool matches(const MessageFacts& facts) const;
 };
@@ -73,7 +86,7 @@ class FaultPlan {
   bool remove(const std::string& name);
   bool remove(std::uint64_t id);
   void clear() { rules_.clear(); }
-  // The first rule that matches and has not used up its count; counts the hit.
+  // The first rule that matches, has skipped enough and has not used up its count; counts the hit.
   std::optional<FaultRule> take(const MessageFacts& facts);
   // Those that have used up their count stay, with their hits, until they are removed.
   const std::vector<FaultRule>& rules() const { return rules_; }

@@ -45,13 +45,19 @@ class FactsOf {
 
   void operator()(const ProduceRequest& it) {
     if (it.transactional_id) add_transaction(*it.transactional_id);
-    for (const auto& topic : it.topic_data) add_topic(topic.name, topic.topic_id);
+    add_topics(it.topic_data);
   }
   // In a session it names only what has changed.
   void operator()(const FetchRequest& it) {
-    for (const auto& topic : it.topics) add_topic(topic.topic, topic.topic_id);
+    add_topics(it.topics);
     if (it.session_epoch <= 0) return;
-    for (const std::string& topic : names_.fetched_topics(it.session_id)) add_topic(topic, {});
+    if (names_.fetched_topics)
+      for (const std::string& topic : names_.fetched_topics(it.session_id)) add_topic(topic, {});
+    if (!names_.fetched_partitions) return;
+    for (TopicPartition& partition : names_.fetched_partitions(it.session_id)) {
+      add_topic(partition.topic, {});
+      facts_.partitions.push_back(std::move(partition));
+    }
   }
   void operator()(const InitProducerIdRequest& it) {
     if (it.transactional_id) add_transaction(*it.transactional_id);
@@ -72,19 +78,18 @@ class FactsOf {
   void operator()(const TxnOffsetCommitRequest& it) {
     add_transaction(it.transactional_id);
     add_group(it.group_id);
-    for (const auto& topic : it.topics) add_topic(topic.name, topic.topic_id);
+    add_topics(it.topics);
   }
   void operator()(const OffsetCommitRequest& it) {
     add_group(it.group_id);
-    for (const auto& topic : it.topics) add_topic(topic.name, topic.topic_id);
+    add_topics(it.topics);
   }
   void operator()(const OffsetFetchRequest& it) {
     add_group(it.group_id);
     if (it.topics) add_topics(*it.topics);
     for (const auto& group : it.groups) {
       add_group(group.group_id);
-      if (group.topics)
-        for (const auto& topic : *group.topics) add_topic(topic.name, topic.topic_id);
+      if (group.topics) add_topics(*group.topics);
     }
   }
   void operator()(const OffsetDeleteRequest& it) {
@@ -106,7 +111,7 @@ class FactsOf {
   // A marker says whose it is by producer id alone.
   void operator()(const WriteTxnMarkersRequest& it) {
     for (const auto& marker : it.markers) {
-      add_transaction(names_.transactional_id(marker.producer_id));
+      if (names_.transactional_id) add_transaction(names_.transactional_id(marker.producer_id));
       add_topics(marker.topics);
     }
   }
@@ -123,9 +128,7 @@ class FactsOf {
     for (const std::string& id : it.transactional_ids) add_transaction(id);
   }
   void operator()(const ListOffsetsRequest& it) { add_topics(it.topics); }
-  void operator()(const OffsetForLeaderEpochRequest& it) {
-    for (const auto& topic : it.topics) add_topic(topic.topic, {});
-  }
+  void operator()(const OffsetForLeaderEpochRequest& it) { add_topics(it.topics); }
   void operator()(const DeleteRecordsRequest& it) { add_topics(it.topics); }
   void operator()(const DescribeProducersRequest& it) { add_topics(it.topics); }
   void operator()(const CreateTopicsRequest& it) { add_topics(it.topics); }
@@ -142,10 +145,23 @@ class FactsOf {
  private:
   template <class Topics>
   void add_topics(const Topics& topics) {
-    for (const auto& topic : topics) add_topic(topic.name, {});
+    for (const auto& it : topics) {
+      Uuid id;
+      if constexpr (requires { it.topic_id; }) id = it.topic_id;
+      if constexpr (requires { it.name; }) add_topic(it.name, id);
+      if constexpr (requires { it.topic; }) add_topic(it.topic, id);
+      if constexpr (requires { it.partitions; }) add_partitions(it.partitions);
+      if constexpr (requires { it.partition_data; }) add_partitions(it.partition_data);
+      if constexpr (requires { it.partition_indexes; }) add_partitions(it.partition_indexes);
+    }
+  }
+  template <class Partitions>
+  void add_partitions(const Partitions& partitions) {
+    const std::string topic = facts_.topics.back().substr(0, copied_topic_name_max);
+    for (const auto& it : partitions) facts_.partitions.push_back({topic, partition_index_of(it)});
   }
   void add_topic(const std::string& name, const Uuid& id) {
-    facts_.topics.push_back(name.empty() ? names_.topic(id) : name);
+    facts_.topics.push_back(name.empty() && names_.topic ? names_.topic(id) : name);
   }
   void add_transaction(const std::string& id) {
     if (!id.empty()) facts_.transactional_ids.push_back(id);

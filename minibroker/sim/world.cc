@@ -48,6 +48,7 @@ bool World::step(Instant now) {
     run_timers();
   }
   spread_metadata();
+  if (sim::Observer* observer = cuts_.observer()) observer->on_progress();
   return true;
 }
 
@@ -75,7 +76,9 @@ void World::run_timers() {
 }
 
 void World::note(std::string text) {
+  if (sim::Observer* observer = cuts_.observer()) observer->on_event(text);
   events_.push_back({now_, std::move(text)});
+  if (history_) history_->add(events_.back(), now_);
 }
 
 // ---- looking inside

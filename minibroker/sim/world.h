@@ -5,9 +5,11 @@
 //   time, looking inside                         world.cc
 //   messages, connections, rules                 world_messages.cc
 //   crashes, pauses, links, elections            world_nodes.cc
+//   recording the history                        world_history.cc
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -20,7 +22,10 @@
 #include "minibroker/cluster.h"
 #include "minibroker/controller/controller.h"
 #include "minibroker/sim/fault_plan.h"
+#include "minibroker/sim/history.h"
 #include "minibroker/sim/network.h"
+#include "minibroker/sim/observer.h"
+#include "minibroker/sim/transaction_tail.h"
 
 namespace fencepost::minibroker {
 
@@ -50,6 +55,8 @@ class World {
   const sim::Links& links() const { return links_; }
   sim::CutPlan& cuts() { return cuts_; }
   const ClusterSettings& settings() const { return settings_; }
+  const Broker& broker(int id) const { return nodes_.at(id).broker; }
+  const Controller& controller() const { return controller_; }
 
   // ---- for its files
   Controller& controller() { return controller_; }
@@ -71,6 +78,13 @@ class World {
   void end_faults(Instant now);
   protocol::ErrorCode elect(const TopicPartition& partition, Election kind, int broker_id,
                             Instant now);
+  bool expire_transaction(const std::string& transactional_id, Instant now);
+  bool expire_member(const std::string& group_id, const std::string& member_id, Instant now);
+
+  // ---- world_history.cc
+  void keep_history(std::size_t bytes_max, std::int64_t last_id);
+  const sim::History* history() const { return history_ ? &*history_ : nullptr; }
+  NamesByNumber names(int broker_id);
 
   void set_advertised(int broker_id, const std::string& listener, Endpoint endpoint);
 
@@ -109,6 +123,7 @@ class World {
     Lane requests;
     Lane answers;
     bool is_deaf = false;  // a request was dropped, and no later one arrives either
+    bool is_replication = false;
   };
   // A broker, and how it stands to the rest of the world.
   struct Node {
@@ -139,6 +154,15 @@ class World {
   void stop(int broker_id, Node& node, sim::Unsynced unsynced);
   void break_connections(int broker_id);
   void send_stalled();
+  // Offers `change` to each running broker, and carries out what follows. False if none took it.
+  bool change_brokers(Instant now, const std::function<bool(Broker&)>& change);
+
+  // ---- world_history.cc
+  void show(const sim::Message& message, sim::Delivery delivery) const;
+  void record_request(ConnectionId id, const Frame& frame, const sim::FaultRule* rule);
+  void record_response(Correlation correlation, const Frame& frame);
+  void record_arrival(const sim::Message& message);
+  void record_transactions(int broker_id);
 
   // ---- world_messages.cc
   sim::Party sender_of(const sim::Message& message) const;
@@ -149,6 +173,7 @@ class World {
   // Null where messages may overtake each other.
   Lane* lane_of(const sim::Message& message);
   void hold(const std::string& name, sim::Message message);
+  void park(const std::string& name, sim::Message message);
   void travel(sim::Message message, Duration more = {});
   void depart(sim::Message message, Duration more = {});
   void answer_with_error(sim::Message request, const sim::FaultRule& rule);
@@ -182,6 +207,8 @@ class World {
   std::size_t connections_max_ = 1000;  // then those that have ended are looked for
   std::vector<Output> output_;
   std::vector<Event> events_;
+  std::optional<sim::History> history_;
+  sim::TransactionTail transaction_tail_;
 };
 
 }  // namespace fencepost::minibroker

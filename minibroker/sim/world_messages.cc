@@ -9,6 +9,7 @@
 
 namespace fencepost::minibroker {
 
+using sim::Delivery;
 using sim::FaultAction;
 using sim::Message;
 using sim::MessageKind;
@@ -64,6 +65,7 @@ void World::disconnect(ConnectionId connection) {
   const auto found = connections_.find(connection);
   if (found == connections_.end() || !found->second.is_open) return;
   found->second.is_open = false;
+  if (history_) history_->connection_closed(connection, now_);
   found->second.is_receiver_gone |= !found->second.is_anonymous;
   nodes_.at(found->second.to_broker).broker.disconnect(connection);
 }
@@ -87,6 +89,7 @@ ConnectionId World::broker_connection(int from, int to, Purpose purpose) {
     id = ++last_connection_;
     connections_[id].from_broker = from;
     connections_[id].to_broker = to;
+    connections_[id].is_replication = purpose == Purpose::replication;
     security::Origin origin;
     origin.is_broker = true;
     nodes_.at(to).broker.connect(id, std::move(origin));
@@ -98,7 +101,8 @@ ConnectionId World::broker_connection(int from, int to, Purpose purpose) {
 
 void World::receive(ConnectionId connection, SharedBytes frame, Instant now) {
   const auto found = connections_.find(connection);
-  if (found == connections_.end() || !found->second.is_open || found->second.is_deaf) return;
+  if (found == connections_.end() || !found->second.is_open) return;
+  if (found->second.is_deaf) return record_request(connection, Frame(std::move(frame)), nullptr);
   now_ = std::max(now_, now);
   if (found->second.client_id.empty()) found->second.client_id = client_id_of(frame);
   const std::int32_t correlation_id = correlation_id_of(frame);
@@ -135,19 +139,24 @@ World::Lane* World::lane_of(const Message& message) {
   return message.kind == MessageKind::request ? &found->second.requests : &found->second.answers;
 }
 
+void World::park(const std::string& name, Message message) {
+  show(message, Delivery::held);
+  network_.hold(name, std::move(message));
+}
+
 // By that name; behind another message by the name of that one.
 void World::hold(const std::string& name, Message message) {
   Lane* lane = lane_of(message);
-  if (lane == nullptr) return network_.hold(name, std::move(message));
+  if (lane == nullptr) return park(name, std::move(message));
   if (!lane->held_as) lane->held_as = name;
-  network_.hold(*lane->held_as, std::move(message));
+  park(*lane->held_as, std::move(message));
 }
 
 // On its way, unless an earlier one of its connection is held. A connection can always be closed.
 void World::travel(Message message, Duration more) {
   const Lane* lane = lane_of(message);
   if (lane != nullptr && lane->held_as && message.kind != MessageKind::close)
-    return network_.hold(*lane->held_as, std::move(message));
+    return park(*lane->held_as, std::move(message));
   depart(std::move(message), more);
 }
 
@@ -157,7 +166,10 @@ void World::depart(Message message, Duration more) {
   if (!links_.empty()) {
     const Party from = sender_of(message);
     const Party to = receiver_of(message);
-    if (links_.is_cut(from, to)) return network_.stall(std::move(message));
+    if (links_.is_cut(from, to)) {
+      show(message, Delivery::held);
+      return network_.stall(std::move(message));
+    }
     latency = links_.latency(from, to).value_or(latency);
   }
   Instant arrival = now_ + latency + more;
@@ -167,22 +179,13 @@ void World::depart(Message message, Duration more) {
 }
 
 void World::send(Message message) {
-  if (message.kind != MessageKind::request || !faults_.has_active())
+  if (message.kind != MessageKind::request) return travel(std::move(message));
+  if (!faults_.has_active()) {
+    record_request(message.connection, message.frame, nullptr);
     return travel(std::move(message));
-  const NamesByNumber names{[this](const Uuid& id) {
-                              const TopicImage* topic = controller_.image()->find_topic(id);
-                              return topic == nullptr ? std::string() : topic->name;
-                            },
-                            [this](std::int64_t producer_id) {
-                              for (const TransactionState& it : transactions())
-                                if (it.producer_id == producer_id) return it.transactional_id;
-                              return std::string();
-                            },
-                            [&](std::int32_t session_id) {
-                              Broker& broker = nodes_.at(message.to_broker).broker;
-                              return broker.fetch_sessions().topics_of(session_id);
-                            }};
-  sim::MessageFacts facts = facts_of(message.frame.flatten(), names);
+  }
+  sim::MessageFacts facts = facts_of(message.frame.flatten(), names(message.to_broker));
+  facts.listener = connections_.at(message.connection).listener;
   facts.from_broker = connections_.at(message.connection).from_broker;
   facts.to_broker = message.to_broker;
   send_by_rule(std::move(message), facts);
@@ -190,6 +193,7 @@ void World::send(Message message) {
 
 void World::send_by_rule(Message message, const sim::MessageFacts& facts) {
   const std::optional<sim::FaultRule> rule = faults_.take(facts);
+  record_request(message.connection, message.frame, rule ? &*rule : nullptr);
   if (!rule) return travel(std::move(message));
   const Correlation correlation{message.connection, message.correlation_id};
   const std::string what = std::string(to_string(facts.api_key)) + " \"" + rule->name + "\"";
@@ -200,6 +204,7 @@ void World::send_by_rule(Message message, const sim::MessageFacts& facts) {
     case FaultAction::drop:
       if (lane_of(message) != nullptr) connections_.at(message.connection).is_deaf = true;
       discharge(message);
+      show(message, Delivery::lost);
       return note("dropped: " + what);
     case FaultAction::delay:
       note("delayed: " + what);
@@ -216,7 +221,7 @@ void World::send_by_rule(Message message, const sim::MessageFacts& facts) {
       return travel(std::move(message));
     case FaultAction::reorder: {
       const std::string place = "reorder " + std::to_string(rule->id);
-      if (network_.held_count(place) == 0) return network_.hold(place, std::move(message));
+      if (network_.held_count(place) == 0) return park(place, std::move(message));
       note("out of order: " + what);
       travel(std::move(message));
       for (Message& overtaken : network_.release(place)) travel(std::move(overtaken));
@@ -240,6 +245,8 @@ void World::answer_with_error(Message request, const sim::FaultRule& rule) {
   }
   std::optional<Frame> answer = error_answer(request.frame.flatten(), rule.error, brokers);
   if (!answer) return close(request);
+  show(request, Delivery::delivered);
+  record_response({request.connection, request.correlation_id}, *answer);
   if (lane_of(request) != nullptr) {
     // In its place goes a question that changes nothing: so the error has its turn, behind what the
     // broker has not answered yet.
@@ -256,6 +263,7 @@ void World::answer_with_error(Message request, const sim::FaultRule& rule) {
 }
 
 void World::close(const Message& request) {
+  show(request, Delivery::lost);
   discharge(request);
   const int to_broker = connections_.at(request.connection).from_broker;
   travel({MessageKind::close, request.connection, to_broker, request.correlation_id, {}});
@@ -271,12 +279,14 @@ bool World::release(const std::string& name, Instant now) {
 }
 
 void World::deliver(Message message) {
+  record_arrival(message);
   if (message.to_broker < 0) return deliver_to_client(std::move(message));
   Node& node = nodes_.at(message.to_broker);
   switch (node.state) {
     case NodeState::up:
       return deliver_to_broker(std::move(message));
     case NodeState::paused:
+      show(message, Delivery::held);
       return node.waiting.push_back(std::move(message));
     case NodeState::starting:
     case NodeState::down:
@@ -291,7 +301,9 @@ void World::deliver_to_broker(Message message) {
   Node& node = nodes_.at(message.to_broker);
   Turn turn = turn_of(node);
   const bool is_request = message.kind == MessageKind::request;
-  if (is_request ? connection->second.is_receiver_gone : connection->second.is_sender_gone) return;
+  if (is_request ? connection->second.is_receiver_gone : connection->second.is_sender_gone)
+    return show(message, Delivery::lost);
+  show(message, Delivery::delivered);
   if (is_request) {
     node.broker.receive(turn, message.connection, message.frame.flatten());
   } else {
@@ -304,13 +316,14 @@ void World::deliver_to_broker(Message message) {
 
 // Nobody listens there: the sender learns it from the machine.
 void World::refuse(const Message& message) {
-  if (message.kind == MessageKind::request && connections_.contains(message.connection))
-    close(message);
+  if (message.kind != MessageKind::request) return show(message, Delivery::lost);
+  if (connections_.contains(message.connection)) close(message);
 }
 
 void World::deliver_to_client(Message message) {
   const auto found = connections_.find(message.connection);
-  if (found == connections_.end() || !found->second.is_open) return;
+  if (found == connections_.end() || !found->second.is_open) return show(message, Delivery::lost);
+  show(message, Delivery::delivered);
   const bool is_close = message.kind == MessageKind::close;
   if (is_close) disconnect(message.connection);
   output_.push_back({message.connection, std::move(message.frame), is_close});
@@ -322,6 +335,7 @@ void World::collect(int broker_id) {
   Broker& broker = node.broker;
   const bool is_cut = broker.is_cut();
   if (is_cut) broker.roll_back_to_cut();
+  record_transactions(broker_id);
   for (BrokerAnswer& answer : broker.take_answers()) send_answer(broker_id, std::move(answer));
   for (BrokerRequest& request : broker.take_requests()) send_request(broker_id, std::move(request));
   if (!is_cut) return;
@@ -336,6 +350,7 @@ void World::send_answer(int broker_id, BrokerAnswer answer) {
   if (connection == connections_.end()) return;
   const int to_broker = connection->second.from_broker;
   if (answer.is_close) connection->second.is_receiver_gone |= !connection->second.is_anonymous;
+  if (!answer.is_close) record_response({answer.connection, answer.correlation_id}, answer.frame);
   Message message{answer.is_close ? MessageKind::close : MessageKind::response, answer.connection,
                   to_broker, answer.correlation_id, std::move(answer.frame)};
   const auto fault = answer_faults_.find({answer.connection, answer.correlation_id});
@@ -349,6 +364,7 @@ void World::send_answer(int broker_id, BrokerAnswer answer) {
     case FaultAction::lose_reply:
       note("lost the answer of broker " + std::to_string(broker_id) + ": \"" + fault->second.name +
            "\"");
+      show(message, Delivery::lost);
       message.kind = MessageKind::close;
       message.frame = {};
       send(std::move(message));

@@ -92,6 +92,7 @@ void World::break_connections(int broker_id) {
     if (connection.from_broker == broker_id) connection.is_sender_gone = true;
     if (connection.to_broker != broker_id || connection.is_receiver_gone) continue;
     connection.is_receiver_gone = true;
+    if (history_ && connection.from_broker >= 0) history_->connection_closed(id, now_);
     if (connection.from_broker < 0 && connection.is_open)
       travel({sim::MessageKind::close, id, -1, 0, {}});
   }
@@ -224,6 +225,39 @@ void World::end_faults(Instant now) {
     resume(id, now);
     restart(id, now);
   }
+}
+
+// ---- expiry
+
+bool World::change_brokers(Instant now, const std::function<bool(Broker&)>& change) {
+  now_ = std::max(now_, now);
+  bool is_changed = false;
+  for (auto& [id, node] : nodes_) {
+    if (node.state != NodeState::up || !change(node.broker)) continue;
+    is_changed = true;
+    Turn turn = turn_of(node);
+    node.broker.advance(turn);
+    collect(id);
+  }
+  spread_metadata();
+  if (sim::Observer* observer = cuts_.observer()) observer->on_progress();
+  return is_changed;
+}
+
+bool World::expire_transaction(const std::string& transactional_id, Instant now) {
+  return change_brokers(now, [&](Broker& broker) {
+    if (!broker.transactions().expire_transaction(transactional_id, now_)) return false;
+    note("expired: the transaction of " + transactional_id);
+    return true;
+  });
+}
+
+bool World::expire_member(const std::string& group_id, const std::string& member_id, Instant now) {
+  return change_brokers(now, [&](Broker& broker) {
+    if (!broker.groups().expire_member(group_id, member_id, now_)) return false;
+    note("expired: member " + member_id + " of group " + group_id);
+    return true;
+  });
 }
 
 // ---- elections

@@ -111,6 +111,8 @@ class TransactionCoordinator {
 
   std::optional<Instant> next_deadline() const;
   void advance_to(Instant now);
+  // Aborts as a timeout does. False unless the transaction is Ongoing here, with no change pending.
+  bool expire_transaction(const std::string& transactional_id, Instant now);
 
   // ---- what it wants done; taking empties the list
 

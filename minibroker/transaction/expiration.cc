@@ -74,14 +74,21 @@ void TransactionCoordinator::abort_timed_out(Instant beat, Instant now) {
   for (const auto& [transactional_id, since] : ongoing) {
     Found found = find(transactional_id);
     CHECK(found.metadata != nullptr);
-    // What is being decided anyway is left to that decision, or to the next sweep.
-    if (found.metadata->pending() || timed_out_at(found.metadata->values()) > beat) continue;
-    if (era_.has(Defect::fence_on_timeout_off))
-      write_decision(transactional_id, found, TransactionStatus::prepare_abort,
-                     transaction_version_0, Waiter{}, now);
-    else
-      fence_and_abort(transactional_id, found, Waiter{}, now);
+    if (timed_out_at(found.metadata->values()) <= beat) expire_transaction(transactional_id, now);
   }
+}
+
+bool TransactionCoordinator::expire_transaction(const std::string& transactional_id, Instant now) {
+  if (!ongoing_.contains(transactional_id)) return false;
+  const Found found = find(transactional_id);
+  // What is being decided anyway is left to that decision, or to the next sweep.
+  if (found.metadata == nullptr || found.metadata->pending()) return false;
+  if (era_.has(Defect::fence_on_timeout_off))
+    write_decision(transactional_id, found, TransactionStatus::prepare_abort, transaction_version_0,
+                   Waiter{}, now);
+  else
+    fence_and_abort(transactional_id, found, Waiter{}, now);
+  return true;
 }
 
 void TransactionCoordinator::expire_ids(Instant beat, Instant now) {

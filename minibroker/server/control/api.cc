@@ -107,6 +107,11 @@ Json operation_of(const ControlRoute& route) {
 
 }  // namespace
 
+const std::vector<Listener>& ControlledCluster::listeners() const {
+  static const std::vector<Listener> none;
+  return none;
+}
+
 std::span<const ControlRoute> control_routes() {
   static const std::vector<ControlRoute> routes = [] {
     std::vector<ControlRoute> all = state_routes();

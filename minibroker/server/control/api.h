@@ -11,6 +11,7 @@
 
 #include "minibroker/cluster.h"
 #include "minibroker/server/control/fields.h"
+#include "minibroker/server/server.h"
 #include "protocol/base/time.h"
 
 namespace fencepost::minibroker::server {
@@ -33,6 +34,14 @@ class ControlledCluster {
   // Whether time moves only by advance().
   virtual bool has_manual_clock() const = 0;
   virtual void advance(Duration duration) = 0;
+
+  // A driver without sockets or disks may leave the rest as it is.
+  virtual const std::vector<Listener>& listeners() const;
+  virtual TimelineSource* timeline() { return nullptr; }
+  // Starts the request history, unless it runs already or is turned off.
+  virtual void start_history() {}
+  // Closes all connections and starts over with an empty cluster at the same addresses.
+  virtual Result<void> clear_data() { return invalid_argument("this cluster cannot be cleared"); }
 };
 
 struct ControlRoute {

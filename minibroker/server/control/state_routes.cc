@@ -81,6 +81,14 @@ ControlAnswer group(ControlledCluster& controlled, const ControlValues& values) 
   return wait_for(!until || found->state == *until, answer(to_json(*found)), values);
 }
 
+ControlAnswer timeline(ControlledCluster& controlled, const ControlValues& values) {
+  TimelineSource* source = controlled.timeline();
+  if (source == nullptr) return refuse(404, "there is no timeline; start with --ui");
+  const std::optional<std::int64_t> after = values.integer("after");
+  if (source->newest() == after) return wait_for(false, answer(Json::object()), values);
+  return {200, source->steps_after(after.value_or(0))};
+}
+
 ControlField until_state(std::vector<std::string_view> states) {
   return {"until_state", FieldPlace::query, FieldType::text, "Wait for this state",
           false,         std::move(states)};
@@ -134,6 +142,12 @@ std::vector<ControlRoute> state_routes() {
                      "Reconciling", "Stable"}),
         wait_field()},
        group},
+      {"GET",
+       "/v1/timeline",
+       "The steps that the live page draws",
+       {{"after", FieldPlace::query, FieldType::integer, "Wait for steps after this one"},
+        wait_field()},
+       timeline},
   };
 }
 
