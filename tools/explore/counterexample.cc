@@ -25,7 +25,7 @@ std::string scalar(const std::string& text) {
   std::string quoted = "\"";
   for (const char letter : text) {
     if (letter == '"' || letter == '\\') quoted += '\\';
-    quoted += letter == '\n' ? ' ' : letter;
+    quoted += letter == '\n' ? "\\n" : letter == '\r' ? "\\r" : std::string(1, letter);
   }
   return quoted + "\"";
 }
@@ -80,6 +80,15 @@ std::string variant_text(const Variant& variant) {
   return text + "}\n";
 }
 
+std::string relays_text(const std::vector<Relay>& relays) {
+  std::string text = "relay:\n";
+  for (const Relay& it : relays)
+    text += "  - {from: " + flow(list_node({it.from.begin(), it.from.end()})) +
+            ", to: " + flow(list_node({it.to.begin(), it.to.end()})) +
+            ", group: " + flow(list_node({it.groups.begin(), it.groups.end()})) + "}\n";
+  return text;
+}
+
 std::string header(const Program& program, const Execution& execution,
                    const std::optional<std::string>& as_version) {
   const Scenario& scenario = program.scenario();
@@ -96,6 +105,8 @@ std::string header(const Program& program, const Execution& execution,
   if (!scenario.topics.empty()) text += "topics:\n";
   for (const minibroker::TopicSettings& topic : scenario.topics) text += topic_text(topic);
   if (!program.variant().name.empty()) text += variant_text(program.variant());
+  if (violation.property == requirement_name) return text + "steps:\n";
+  if (looks_at_relays(violation.property)) text += relays_text(scenario.relays);
   text += (execution.is_finished() ? "finally: [" : "always: [") + violation.property + "]\n";
   return text + "expect: {broken: " + violation.property + "}\nsteps:\n";
 }
@@ -113,7 +124,7 @@ std::string expectation(const Answer& answer) {
   return state == nullptr ? "" : "    expect: {state: " + flow(*state) + "}\n";
 }
 
-std::string step_text(const Taken& taken) {
+std::string step_text(const Program& program, const Taken& taken) {
   const Step& step = *taken.step;
   const std::string verb =
       (step.actor.empty() ? "" : step.actor + ".") + std::string(step.verb->name);
@@ -122,10 +133,15 @@ std::string step_text(const Taken& taken) {
   text += "\n";
   if (step.hold) return text + "    hold: " + *step.hold + "\n    retry: false\n";
   if (step.lose_reply) text += "    lose_reply: true\n";
-  if (step.retry && !*step.retry) text += "    retry: false\n";
+  if (step.retry) text += *step.retry ? "    retry: true\n" : "    retry: false\n";
   const bool is_actors = !step.actor.empty() && taken.answer.has_value();
-  if (is_actors && !step.retry && can_be_tried_again(taken.answer->outcome))
+  if (is_actors && !step.retry && can_be_tried_again(taken.answer->outcome) &&
+      std::ranges::count(program.final_errors(step), taken.answer->outcome) == 0)
     text += "    retry: true\n";
+  // The replay checks the very values that a requirement was judged by.
+  if (is_actors && step.expect && step.expect->is_required && taken.answer->outcome == "NONE" &&
+      taken.answer->values.is_map())
+    return text + "    expect: " + flow(taken.answer->values) + "\n";
   return is_actors ? text + expectation(*taken.answer) : text;
 }
 
@@ -159,12 +175,14 @@ std::string taken_text(const Program& program, const Execution& execution, const
     case ChoiceKind::barrier:
     case ChoiceKind::hold:
     case ChoiceKind::lose_reply:
-      return step_text(taken);
+      return step_text(program, taken);
     case ChoiceKind::hold_markers:
-      if (has_held_nothing(execution, taken.hold)) return step_text(taken);
-      return "  - hold: {api: WriteTxnMarkers, as: " + taken.hold + "}\n" + step_text(taken);
+      if (has_held_nothing(execution, taken.hold)) return step_text(program, taken);
+      return "  - hold: {api: WriteTxnMarkers, as: " + taken.hold + "}\n" +
+             step_text(program, taken);
     case ChoiceKind::crash:
-      return taken.is_crashed ? crash_text(taken.choice) + step_text(taken) : step_text(taken);
+      return taken.is_crashed ? crash_text(taken.choice) + step_text(program, taken)
+                              : step_text(program, taken);
     case ChoiceKind::crash_now:
       return "  - crash: {broker: " + std::to_string(choice.broker_id) + unsynced_text(choice) +
              "}\n";
@@ -185,6 +203,8 @@ std::string counterexample_text(const Program& program, const Execution& executi
                                 const std::optional<std::string>& as_version) {
   std::string text = header(program, execution, as_version);
   for (const Taken& taken : execution.history()) text += taken_text(program, execution, taken);
+  if (execution.violation()->property == requirement_name)
+    text += "    harm: " + scalar(execution.violation()->why) + "\n";
   if (!execution.is_finished()) return text;
   for (const int broker_id : execution.restarted_at_end()) text += restart_text(program, broker_id);
   return text + "  - heal:\n  - clock.advance: " +

@@ -34,8 +34,8 @@ bool is_expected(const Step& step, const std::string& variant, const std::string
 }
 
 bool is_part_of_transaction(std::string_view verb) {
-  return verb == "produce" || verb == "txn_offset_commit" || verb == "add_partitions_to_txn" ||
-         verb == "add_offsets_to_txn";
+  return verb == "produce" || verb == "transform" || verb == "txn_offset_commit" ||
+         verb == "add_partitions_to_txn" || verb == "add_offsets_to_txn";
 }
 
 bool leads_to_markers(std::string_view verb) {
@@ -126,6 +126,17 @@ const ProgramStep* Execution::next_step(std::size_t actor) const {
   return step.stretch == static_cast<int>(barriers_done_) ? &step : nullptr;
 }
 
+std::size_t Execution::steps_behind(std::size_t actor) const {
+  const ActorState& state = actors_[actor];
+  return state.mode == Mode::stopped ? program_.actors()[actor].steps.size() : state.next;
+}
+
+bool Execution::sends_request(const Step& step) const {
+  const auto actor = stage_.actors().find(step.actor);
+  return step.verb->kind == VerbKind::wire &&
+         (actor == stage_.actors().end() || !has_nothing_to_send(step, *actor->second));
+}
+
 bool Execution::is_left_to_twin(std::size_t actor) const {
   const std::optional<std::size_t> twin = program_.actors()[actor].twin;
   return twin && !actors_[actor].has_begun() && !actors_[*twin].has_begun();
@@ -160,7 +171,7 @@ std::vector<Choice> Execution::choices() const {
   if (is_over || used_.all >= limits_.all) return list;
   for (std::size_t actor = 0; actor < actors_.size(); ++actor) {
     const ProgramStep* next = next_step(actor);
-    if (next == nullptr || next->step->verb->kind != VerbKind::wire) continue;
+    if (next == nullptr || !sends_request(*next->step)) continue;
     if (is_left_to_twin(actor)) continue;
     const bool is_plain = !next->step->lose_reply;
     if (used_.held < limits_.held && is_plain) add(ChoiceKind::hold, actor);
@@ -277,16 +288,16 @@ void Execution::run_step(const Step& step, std::size_t actor, Taken& taken) {
     return;
   }
   const std::uint64_t sender = step.hold ? digest_of_sender(actor) : 0;
-  const std::shared_ptr<StepRun> run = stage_.start(step, {});
+  const std::shared_ptr<StepRun> run = stage_.start(step, program_.final_errors(step));
   if (step.hold && stage_.run_until_held(*run)) {
     held_.push_back({static_cast<int>(actor), &step, *step.hold, sender, run});
-    return go_on(actor, step, "UNKNOWN_OUTCOME");
+    return take_answer(actor, {"UNKNOWN_OUTCOME", "the request is held", {}}, taken);
   }
   if (!step.hold && !stage_.finish(*run)) run->answer.outcome = "STALLED";
   deeds_.take(run->deeds);
   taken.answer = run->answer;
   program_.note_answer(step, run->answer);
-  go_on(actor, step, run->answer.outcome);
+  take_answer(actor, run->answer, taken);
 }
 
 // What stands for the state in which a broker crashes, and for how it does.
@@ -369,12 +380,33 @@ void Execution::release(std::size_t index, Taken& taken) {
 
 // ---- what an actor makes of an answer
 
+void Execution::take_answer(std::size_t actor, const Answer& answer, Taken& taken) {
+  const std::vector<ProgramStep>& steps = program_.actors()[actor].steps;
+  const std::size_t current = actors_[actor].next;
+  const Step& written = *steps[current].step;
+  go_on(actor, *taken.step, answer.outcome);
+  if (steps_behind(actor) == current) return;  // it retries
+  if (taken.step->arguments.text("result") != written.arguments.text("result"))
+    note_unmet(written, "had to abort, after an error in the transaction", taken);
+  else if (const auto mismatch = compare(program_.expected(written), answer))
+    note_unmet(written, "requires " + mismatch->expected + ", but got " + mismatch->actual, taken);
+  for (std::size_t i = current + 1; i < steps_behind(actor); ++i)
+    note_unmet(*steps[i].step, "never runs: " + written.actor + " gives up after an error", taken);
+}
+
+void Execution::note_unmet(const Step& step, const std::string& why, Taken& taken) {
+  if (program_.expected(step) == nullptr) return;
+  taken.unmet.push_back(program_.index_of(step));
+  if (step.expect->is_required && !violation_)
+    violation_ = Violation{requirement_name, step_label(step) + " " + why};
+}
+
 void Execution::go_on(std::size_t actor, const Step& step, const std::string& outcome) {
   ActorState& state = actors_[actor];
   const std::string_view verb = step.verb->name;
   const bool is_answered = is_expected(step, program_.variant().name, outcome);
-  const bool asks_again = is_unknown(outcome) && !state.has_asked_again &&
-                          (verb != "produce" && !is_part_of_transaction(verb));
+  const bool asks_again =
+      is_unknown(outcome) && !state.has_asked_again && !is_part_of_transaction(verb);
   if (asks_again) {
     state.has_asked_again = true;
     return;
@@ -408,6 +440,12 @@ void Execution::give_up_transaction(std::size_t actor, bool for_good) {
 void Execution::finish() {
   CHECK(!is_finished_);
   is_finished_ = true;
+  // What `explore: {steps: N}` cuts off is unchecked, but no counterexample.
+  for (std::size_t actor = 0; actor < actors_.size() && !history_.empty(); ++actor)
+    for (const ProgramStep& it :
+         std::span(program_.actors()[actor].steps).subspan(steps_behind(actor)))
+      if (program_.expected(*it.step) != nullptr)
+        history_.back().unmet.push_back(program_.index_of(*it.step));
   for (const BrokerState& broker : cluster_.brokers())
     if (broker.state == NodeState::down) {
       restart(broker.id);

@@ -31,6 +31,8 @@ struct Taken {
   std::optional<Answer> answer;
   bool is_crashed = false;  // the crash came about
   Duration passed = {};     // of a choice of the clock
+  // Steps whose `expect` this choice failed or skipped, as indexes of Scenario::steps.
+  std::vector<std::size_t> unmet = {};
 };
 
 // What explore may spend on faults in one schedule.
@@ -80,6 +82,12 @@ class Execution {
   Instant now() const { return stage_.now(); }
   const std::vector<int>& restarted_at_end() const { return restarted_at_end_; }
   int fault_count() const { return used_.all; }
+  // What an actor with a `step` choice does next.
+  const Step& upcoming_step(std::size_t actor) { return actual_step(actor, {}); }
+  // The name behind a `release` choice.
+  const std::string& held_name(std::size_t index) const { return held_.at(index).name; }
+  // How many of its steps the actor has done or skipped.
+  std::size_t steps_behind(std::size_t actor) const;
   // Equal in two states from which the same can happen: see state_digest.cc.
   std::uint64_t digest() const;
 
@@ -127,6 +135,10 @@ class Execution {
   void release(std::size_t index, Taken& taken);
   void restart(int broker_id);
   void run_step(const Step& step, std::size_t actor, Taken& taken);
+  // Moves the actor on, and checks the expectations of the steps that it leaves behind.
+  void take_answer(std::size_t actor, const Answer& answer, Taken& taken);
+  void note_unmet(const Step& step, const std::string& why, Taken& taken);
+  bool sends_request(const Step& step) const;
   void go_on(std::size_t actor, const Step& step, const std::string& outcome);
   void give_up_transaction(std::size_t actor, bool for_good);
   void observe();

@@ -68,10 +68,7 @@ class Explorer {
   void name_unanswered() {
     for (const auto& [index, is_expected] : answered_) {
       const Step& step = program_.scenario().steps.at(index);
-      if (!is_expected)
-        result_.never_as_expected.push_back("line " + std::to_string(step.place.line) + ", " +
-                                            (step.actor.empty() ? "" : step.actor + ".") +
-                                            std::string(step.verb->name));
+      if (!is_expected) result_.never_as_expected.push_back(step_label(step));
     }
   }
 

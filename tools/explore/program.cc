@@ -71,14 +71,32 @@ const Step& Program::deviating(const Step& step, const Deviation& deviation) {
   return *place;
 }
 
+const Outcome* Program::expected(const Step& step) const {
+  return step.expect ? step.expect->in(variant_.name) : nullptr;
+}
+
+// An `expect` describes one order, so other orders retry through its error. MEMBER_ID_REQUIRED
+// comes in every order.
+std::vector<std::string> Program::final_errors(const Step& step) const {
+  const Outcome* outcome = expected(step);
+  if (outcome == nullptr) return {};
+  std::vector<std::string> errors = outcome->errors;
+  if (!step.expect->is_required)
+    std::erase_if(errors, [](const std::string& it) { return it != "MEMBER_ID_REQUIRED"; });
+  return errors;
+}
+
 void Program::note_answer(const Step& step, const Answer& answer) {
-  for (std::size_t i = 0; i < scenario_.steps.size(); ++i) {
-    if (&scenario_.steps[i] != &step) continue;
-    bool& is_expected = answered_[i];
-    const Outcome* expected = step.expect ? step.expect->in(variant_.name) : nullptr;
-    is_expected = is_expected || !compare(expected, answer);
+  const std::less<const Step*> is_before;
+  if (is_before(&step, &scenario_.steps.front()) || is_before(&scenario_.steps.back(), &step))
     return;
-  }
+  bool& is_expected = answered_[index_of(step)];
+  is_expected = is_expected || !compare(expected(step), answer);
+}
+
+std::string step_label(const Step& step) {
+  return "line " + std::to_string(step.place.line) + ", " +
+         (step.actor.empty() ? "" : step.actor + ".") + std::string(step.verb->name);
 }
 
 void add_answers(AnsweredSteps& all, const AnsweredSteps& more) {
@@ -87,9 +105,12 @@ void add_answers(AnsweredSteps& all, const AnsweredSteps& more) {
 
 std::vector<Mistake> explore_refusals(const Scenario& scenario) {
   std::vector<Mistake> mistakes = step_refusals(scenario);
-  if (scenario.always.empty() && scenario.finally.empty())
-    mistakes.insert(mistakes.begin(),
-                    {{1, 1}, "there is no property to check; write always: [...]"});
+  const bool has_requirement = std::ranges::any_of(
+      scenario.steps, [](const Step& step) { return step.expect && step.expect->is_required; });
+  if (scenario.always.empty() && scenario.finally.empty() && !has_requirement)
+    mistakes.insert(
+        mistakes.begin(),
+        {{1, 1}, "there is no property to check; write always: [...], or require beside a step"});
   return mistakes;
 }
 

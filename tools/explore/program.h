@@ -54,6 +54,15 @@ class Program {
   // The step with the deviation; it lives as long as the program.
   const Step& deviating(const Step& step, const Deviation& deviation);
 
+  // The step's `expect` or `require` in this variant, or nullptr.
+  const Outcome* expected(const Step& step) const;
+  // The retriable errors that end the step.
+  std::vector<std::string> final_errors(const Step& step) const;
+  // The position of an element of scenario().steps.
+  std::size_t index_of(const Step& step) const {
+    return static_cast<std::size_t>(&step - scenario_.steps.data());
+  }
+
   // Notes that the step, or barrier, was answered; those done otherwise than written do not count.
   void note_answer(const Step& step, const Answer& answer);
   const AnsweredSteps& answered() const { return answered_; }
@@ -69,6 +78,9 @@ class Program {
   std::map<std::pair<const Step*, Deviation>, std::unique_ptr<const Step>> deviating_;
   AnsweredSteps answered_;
 };
+
+// "line 5, P.end_txn"
+std::string step_label(const Step& step);
 
 // Why the scenario cannot be explored; empty when it can.
 std::vector<Mistake> explore_refusals(const Scenario& scenario);

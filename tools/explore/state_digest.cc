@@ -118,6 +118,10 @@ void add(Digest& digest, const Owners& owners, const Actor& actor) {
   for (const std::string& it : actor.added_groups) digest.add(it);
   digest.add(actor.transaction);
   digest.add(actor.is_transaction_used);
+  if (!actor.consumed) return;
+  for (const auto& [partition, offset] : actor.consumed->next_offsets) digest.add(offset);
+  for (const KeyValue& it : actor.consumed->records)
+    digest.add(it.key.value_or("null") + "=" + it.value.value_or("null") + "\n");
 }
 
 }  // namespace

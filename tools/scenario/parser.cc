@@ -10,6 +10,23 @@
 
 namespace fencepost::scenario {
 
+namespace {
+
+// yaml-cpp rejects some tabs under another name, and reads others as a different structure.
+void name_indenting_tab(std::string_view text, std::vector<Mistake>& mistakes) {
+  for (int number = 1; !text.empty(); ++number) {
+    const std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    const std::size_t content = line.find_first_not_of(" \t\r-");
+    const std::size_t tab = line.find('\t');
+    if (content == std::string_view::npos || line[content] == '#' || tab > content) continue;
+    return mistakes.push_back({{number, static_cast<int>(tab) + 1},
+                               "this line is indented with a tab; indent with spaces, not tabs"});
+  }
+}
+
+}  // namespace
+
 void Mistakes::check_keys(const Node& map, const std::vector<std::string>& names,
                           const std::string& where) {
   for (const Node::Entry& entry : map.entries)
@@ -62,10 +79,14 @@ ParsedScenario parse_scenario(const std::string& file, const std::string& text) 
       if (steps == nullptr) mistakes.add(root.place, "a scenario needs 'steps'");
       if (steps != nullptr) parse_steps(*steps, parsed.scenario, mistakes);
       check_steps(parsed.scenario, mistakes);
+      parse_relays(root, parsed.scenario, mistakes);
     }
     parsed.mistakes = std::move(mistakes.list());
   }
-  std::stable_sort(parsed.mistakes.begin(), parsed.mistakes.end());
+  std::vector<Mistake>& all = parsed.mistakes;
+  if (!all.empty()) name_indenting_tab(text, all);
+  std::sort(all.begin(), all.end());
+  all.erase(std::unique(all.begin(), all.end()), all.end());  // of repeated steps
   return parsed;
 }
 

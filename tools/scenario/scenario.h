@@ -83,9 +83,23 @@ struct Expectation {
   Place place;
   std::map<std::string, Outcome> by_variant;
   std::optional<Outcome> otherwise;
+  bool is_required = false;  // written as `require`: explore checks it in every schedule
 
   // What holds in that variant; nothing when the file states nothing for it.
   const Outcome* in(const std::string& variant) const;
+};
+
+// The name under which explore reports a `require` that fails, in place of a property's.
+constexpr const char* requirement_name = "require";
+
+// A text by variant name; the key "otherwise" covers the other variants.
+using VariantText = std::map<std::string, std::string>;
+
+// A multiple-choice question about the result of a step.
+struct Prediction {
+  std::string question;
+  std::vector<std::string> choices;
+  VariantText answer;
 };
 
 struct Step {
@@ -103,6 +117,9 @@ struct Step {
   std::optional<bool> retry;
   std::string note;
   std::vector<std::string> only;  // variants; empty: all
+  std::string premise = {};       // a given fact, shown before the result
+  VariantText harm = {};          // the damage that the expected result does
+  std::optional<Prediction> predict = {};
 
   bool runs_in(const std::string& variant) const;
 };
@@ -118,6 +135,7 @@ struct Variant {
   Fence fence = Fence::none;
   std::optional<std::string> defect;            // of the brokers
   std::map<std::string, std::string> settings;  // Kafka's keys
+  std::string premise = {};
 };
 
 // A named property, and whether this scenario is there to show it broken.
@@ -141,6 +159,14 @@ struct ExploreBounds {
   std::map<std::string, std::set<std::string>> breaks;  // properties that have to break, by variant
 };
 
+// Topics between which each record is to be copied exactly once.
+struct Relay {
+  std::set<std::string> from;
+  std::set<std::string> to;
+  std::set<std::string> groups = {};    // of the actors that write the output
+  std::set<std::string> suffixes = {};  // that their `transform` steps append
+};
+
 struct Scenario {
   std::string file;
   std::string title;
@@ -159,6 +185,8 @@ struct Scenario {
   std::map<std::string, std::vector<std::string>> broken;
   std::optional<ExploreBounds> explore;
   std::vector<Step> steps;
+  std::string predict_title = {};  // replaces the title while results are hidden
+  std::vector<Relay> relays = {};
 };
 
 }  // namespace fencepost::scenario

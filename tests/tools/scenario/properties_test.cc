@@ -46,7 +46,12 @@ const std::map<std::string, Example>& pairs() {
   const auto snapshot = [](const std::string& value) {
     return "  - P.produce: {to: state-0, key: sum, value: \"" + value + "\"}\n";
   };
+  const std::string consumed = plain + "  - W.consume: {from: a-0, group: g}\n";
+  const std::string output = "  - W.transform: b-0\n";
   static const std::map<std::string, Example> all{
+      {"each_input_is_output_once", {{"", consumed + output + output}, {"", consumed + output}}},
+      {"every_input_is_output", {{"", consumed + output + plain}, {"", consumed + output}}},
+      {"some_transaction_commits", {{"", aborted}, {"", whole}}},
       {"aborted_records_stay_hidden",
        {{"defect: aborted_transactions_unlisted\n", aborted}, {"", aborted}}},
       {"last_stable_offset_never_moves_back", {{"", plain + lost_machine}, {"", plain + plain}}},

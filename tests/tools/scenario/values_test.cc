@@ -10,8 +10,12 @@ TEST_CASE("A duration is a number with its unit", "[tools][scenario]") {
   CHECK(*parse_duration("500ms") == milliseconds(500));
   CHECK(*parse_duration("60s") == milliseconds(60000));
   CHECK(*parse_duration("2m") == milliseconds(120000));
+  CHECK(*parse_duration("1.5s") == milliseconds(1500));
+  CHECK(*parse_duration("60 s") == milliseconds(60000));
+  CHECK(*parse_duration("0.250000000000000000000 h") == milliseconds(900000));
   CHECK(*parse_duration("0s") == Duration{});
-  for (const char* text : {"", "60", "s", "1.5s", "-1s", "1 s", "60S", "99999999999999999d"}) {
+  for (const char* text : {"", "60", "s", "1.s", "1..5s", "1.5", "0.5ms", "1,5s", "-1s", "60S",
+                           "99999999999999999d"}) {
     INFO(text);
     CHECK_FALSE(parse_duration(text).ok());
   }

@@ -1,5 +1,6 @@
 // What must fit between the steps of a scenario: topics, names, and what each actor has by then.
 #include <algorithm>
+#include <array>
 #include <set>
 
 #include "minibroker/broker/internal_topics.h"
@@ -14,6 +15,21 @@ namespace fencepost::scenario {
 
 namespace {
 
+// For the checks of cluster steps, which search all steps for a name: one step for each name.
+Scenario with_distinct_names(const Scenario& scenario) {
+  Scenario names;
+  names.topics = scenario.topics;
+  names.brokers = scenario.brokers;
+  names.variants = scenario.variants;
+  std::set<std::array<std::optional<std::string>, 3>> seen;
+  for (const Step& step : scenario.steps)
+    if (!step.actor.empty() && seen.insert({step.actor, step.arguments.text("name"),
+                                            step.arguments.text("transactional_id")})
+                                   .second)
+      names.steps.push_back(step);
+  return names;
+}
+
 class StepChecker {
  public:
   StepChecker(const Scenario& scenario, Mistakes& mistakes)
@@ -25,10 +41,12 @@ class StepChecker {
   }
 
   void check() {
+    const Scenario names = with_distinct_names(scenario_);
     for (const Step& step : scenario_.steps) {
+      if (mistakes_.list().size() > mistakes_max) return;
       check_topics(step);
       check_version(step);
-      if (is_cluster_step(*step.verb)) check_cluster_step(scenario_, step, mistakes_);
+      if (is_cluster_step(*step.verb)) check_cluster_step(names, step, mistakes_);
       check_expected_values(step);
       check_names(step);
       if (step.verb->name == "clock.advance") check_time(step, step.arguments.duration("by"));
@@ -43,6 +61,7 @@ class StepChecker {
 
  private:
   static constexpr int partitions_unknown = 1 << 30;
+  static constexpr std::size_t mistakes_max = 1000;  // `repeat` multiplies them
 
   std::vector<std::string> topic_names() const {
     std::vector<std::string> names;
@@ -165,8 +184,9 @@ class StepChecker {
 
   void check_names(const Step& step) {
     if (const std::optional<std::string> given = name_given_by(step)) {
-      if (earlier(step, [&](const Step& it) { return name_given_by(it) == given; }) != nullptr)
+      if (earlier(step, givers_[*given]) != nullptr)
         mistakes_.add(step.place, "the name " + in_quotes(*given) + " is taken already");
+      givers_[*given].push_back(&step);
       (step.as ? started_ : held_).insert(*given);
       if (step.verb->kind != VerbKind::world) answering_[*given] = step.verb;
     }
@@ -178,9 +198,10 @@ class StepChecker {
       mistakes_.add(step.place, "nothing is held as " + in_quotes(name) + " by then" +
                                     suggestion(name, {held_.begin(), held_.end()}));
     if (!ends(step, name)) return;
-    if (const Step* end = earlier(step, [&](const Step& it) { return ends(it, name); }))
+    if (const Step* end = earlier(step, ends_[name]))
       mistakes_.add(step.place, in_quotes(name) + " has come to its end in line " +
                                     std::to_string(end->place.line));
+    ends_[name].push_back(&step);
   }
 
   // What a later step can await or release.
@@ -189,13 +210,10 @@ class StepChecker {
     return step.as ? step.as : step.hold;
   }
 
-  // The first step before this one, in a variant of both, of which that is true.
-  template <class Predicate>
-  const Step* earlier(const Step& step, const Predicate& is_it) const {
-    for (const Step& other : scenario_.steps) {
-      if (&other == &step) break;
-      if (is_it(other) && meet(step, other)) return &other;
-    }
+  // The first of the others that runs in a variant of this step.
+  const Step* earlier(const Step& step, const std::vector<const Step*>& others) const {
+    for (const Step* other : others)
+      if (meet(step, *other)) return other;
     return nullptr;
   }
 
@@ -227,8 +245,9 @@ class StepChecker {
     const std::optional<std::string> name = step.as ? step.as : step.hold;
     if (!name || !step.expect) return;
     bool is_ended = false;
-    for (const Step& end : scenario_.steps) {
-      if (!ends(end, *name) || !meet(step, end)) continue;
+    for (const Step* it : ends_[*name]) {
+      const Step& end = *it;
+      if (!meet(step, end)) continue;
       is_ended = true;
       for (const Variant& variant : scenario_.variants)
         if (end.expect && end.runs_in(variant.name) && step.runs_in(variant.name) &&
@@ -251,6 +270,16 @@ class StepChecker {
       mistakes_.add(step.place, "'produce' needs a value (null for a tombstone), or records");
   }
 
+  void check_consumed(const Step& step) {
+    if (step.verb->name == "consume") consumers_.insert(step.actor);
+    const bool needs_records = step.verb->name == "transform" || step.arguments.text("offsets");
+    if (needs_records && !consumers_.contains(step.actor))
+      mistakes_.add(step.place, in_quotes(step.actor) +
+                                    " has consumed nothing here; an earlier 'consume' has to read");
+    if (step.arguments.integer("max_records").value_or(1) < 1)
+      mistakes_.add(step.place, "'max_records' has to be 1 or more");
+  }
+
   // A file whose steps differ by variant is checked as if all of them ran.
   void check_actor(const Step& step) {
     const std::string_view verb = step.verb->name;
@@ -264,6 +293,7 @@ class StepChecker {
     if (takes_group && !step.arguments.has("group") && groups_.count(step.actor) == 0)
       mistakes_.add(step.place, in_quotes(step.actor) + " has no group here; name it: group: g");
     if (verb == "produce") check_records(step);
+    check_consumed(step);
     if (verb == "join_group" && !step.arguments.has("topics") && groups_.count(step.actor) == 0)
       mistakes_.add(step.place, "'join_group' needs 'topics' the first time");
     if (verb == "join" && step.arguments.text("protocol") == "consumer")
@@ -275,6 +305,7 @@ class StepChecker {
     if (verb == "crash" && !step.actor.empty() && step.only.empty()) {
       producers_.erase(step.actor);
       groups_.erase(step.actor);
+      consumers_.erase(step.actor);
     }
   }
 
@@ -282,7 +313,8 @@ class StepChecker {
   Mistakes& mistakes_;
   std::map<std::string, int> topics_;
   std::set<std::string> started_, held_;
-  std::set<std::string> producers_, groups_;
+  std::set<std::string> producers_, groups_, consumers_;
+  std::map<std::string, std::vector<const Step*>> givers_, ends_;  // by the name of `as` or `hold`
   std::map<std::string, const VerbSpec*> answering_;
 };
 

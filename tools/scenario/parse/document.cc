@@ -5,6 +5,7 @@
 #include <yaml-cpp/yaml.h>
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
 #include <sstream>
@@ -16,115 +17,148 @@ namespace fencepost::scenario {
 namespace {
 
 // An alias that names an alias that names an alias grows without bound; no real file comes near.
-constexpr int nodes_max = 100000;
-constexpr int depth_max = 64;
+constexpr int nodes_max = 1000000;
+constexpr std::size_t depth_max = 64;
 constexpr std::size_t file_bytes_max = 4 << 20;
 constexpr std::size_t expanded_bytes_max = 64 << 20;
 constexpr const char* too_large = "the file is too large or too deep";
 
-// A first pass that builds nothing. yaml-cpp has no limit on nodes, and LoadAll() finds empty
-// documents without end at a stray comma.
-class NodeCounter final : public YAML::EventHandler {
+Place place_of(const YAML::Mark& mark) {
+  return {mark.line + 1, mark.column + 1};
+}
+
+// Builds the tree from the parser's events. yaml-cpp's own tree has no size limit and no merge
+// keys. Only an exception stops the parser.
+class TreeBuilder final : public YAML::EventHandler {
  public:
-  int count = 0;
-  std::optional<YAML::Mark> first;
+  explicit TreeBuilder(std::vector<Mistake>& mistakes) : mistakes_(mistakes) {}
+  Node take_root() { return std::move(root_); }
 
   void OnDocumentStart(const YAML::Mark&) override {}
   void OnDocumentEnd() override {}
-  void OnNull(const YAML::Mark& mark, YAML::anchor_t) override { add(mark); }
-  void OnAlias(const YAML::Mark& mark, YAML::anchor_t) override { add(mark); }
-  void OnScalar(const YAML::Mark& mark, const std::string&, YAML::anchor_t,
-                const std::string&) override {
-    add(mark);
+  void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override {
+    open(NodeKind::null, mark, anchor);
+    close();
   }
-  void OnSequenceStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t,
+  void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
+                const std::string& text) override {
+    const bool is_quoted = tag == "!";
+    if (text == "<<" && !is_quoted && !open_.empty())
+      open_.back().merge_keys.insert(open_.back().node.items.size());
+    open(NodeKind::scalar, mark, anchor, text);
+    close();
+  }
+  void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
+    mark_ = mark;
+    const auto at = anchors_.find(anchor);
+    if (at == anchors_.end()) throw YAML::ParserException(mark, too_large);  // it contains itself
+    charge(at->second, open_.size());
+    append(at->second);
+  }
+  void OnSequenceStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor,
                        YAML::EmitterStyle::value) override {
-    add(mark);
+    open(NodeKind::list, mark, anchor);
   }
-  void OnSequenceEnd() override {}
-  void OnMapStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t,
+  void OnSequenceEnd() override { close(); }
+  void OnMapStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor,
                   YAML::EmitterStyle::value) override {
-    add(mark);
+    open(NodeKind::map, mark, anchor);
   }
-  void OnMapEnd() override {}
-
- private:
-  // Keys count here, unlike in the converter. Only an exception stops the parser.
-  void add(const YAML::Mark& mark) {
-    if (!first) first = mark;
-    if (++count > 2 * nodes_max) throw YAML::ParserException(mark, too_large);
-  }
-};
-
-std::optional<Mistake> check_single_document(const std::string& text) {
-  std::istringstream stream(text);
-  YAML::Parser parser(stream);
-  NodeCounter document, next;
-  if (!parser.HandleNextDocument(document)) return Mistake{{1, 1}, "the file is empty"};
-  if (!parser.HandleNextDocument(next)) return std::nullopt;
-  return Mistake{{next.first.value_or(YAML::Mark()).line + 1, 1},
-                 "a file holds one scenario; a second document begins here"};
-}
-
-class Converter {
- public:
-  explicit Converter(std::vector<Mistake>& mistakes) : mistakes_(mistakes) {}
-
-  Node convert(const YAML::Node& from, int depth) {
-    Node node;
-    node.place = place_of(from.Mark());
-    if (from.IsScalar()) bytes_ += from.Scalar().size();
-    if (++count_ > nodes_max || depth > depth_max || bytes_ > expanded_bytes_max) {
-      if (!is_too_large_) mistakes_.push_back({node.place, too_large});
-      is_too_large_ = true;
-      return node;
-    }
-    switch (from.Type()) {
-      case YAML::NodeType::Undefined:
-      case YAML::NodeType::Null:
-        break;
-      case YAML::NodeType::Scalar:
-        node.kind = NodeKind::scalar;
-        node.text = from.Scalar();
-        break;
-      case YAML::NodeType::Sequence:
-        node.kind = NodeKind::list;
-        for (const YAML::Node& item : from)
-          if (!is_too_large_) node.items.push_back(convert(item, depth + 1));
-        break;
-      case YAML::NodeType::Map:
-        convert_map(from, depth, node);
-        break;
-    }
-    return node;
+  void OnMapEnd() override {
+    pair_up(open_.back());
+    close();
   }
 
  private:
-  static Place place_of(const YAML::Mark& mark) { return {mark.line + 1, mark.column + 1}; }
+  struct OpenNode {
+    Node node;  // a map collects keys and values alternately in `items`
+    YAML::anchor_t anchor = YAML::NullAnchor;
+    std::set<std::size_t> merge_keys = {};  // indexes of `items`
+  };
 
-  void convert_map(const YAML::Node& from, int depth, Node& node) {
-    node.kind = NodeKind::map;
+  void charge(const Node& node, std::size_t depth) {
+    bytes_ += node.text.size();
+    if (++count_ > nodes_max || depth > depth_max || bytes_ > expanded_bytes_max)
+      throw YAML::ParserException(mark_, too_large);
+    for (const Node& item : node.items) charge(item, depth + 1);
+    for (const Node::Entry& entry : node.entries) {
+      bytes_ += entry.key.size();
+      charge(entry.value, depth + 1);
+    }
+  }
+
+  void open(NodeKind kind, const YAML::Mark& mark, YAML::anchor_t anchor,
+            const std::string& text = {}) {
+    mark_ = mark;
+    open_.push_back({{kind, place_of(mark), text, {}, {}}, anchor});
+    charge(open_.back().node, open_.size() - 1);
+  }
+
+  void close() {
+    OpenNode closed = std::move(open_.back());
+    open_.pop_back();
+    if (closed.anchor != YAML::NullAnchor) {
+      charge(closed.node, 0);
+      anchors_[closed.anchor] = closed.node;
+    }
+    append(std::move(closed.node));
+  }
+
+  void append(Node node) {
+    (open_.empty() ? root_ : open_.back().node.items.emplace_back()) = std::move(node);
+  }
+
+  // A map's own keys win over merged ones, and earlier merged maps over later ones.
+  void pair_up(OpenNode& map) {
+    std::vector<Node> items = std::exchange(map.node.items, {});
+    std::vector<Node> merged;
     std::set<std::string> seen;
-    for (const auto& pair : from) {
-      if (is_too_large_) return;
-      const Place place = place_of(pair.first.Mark());
-      if (!pair.first.IsScalar()) {
-        mistakes_.push_back({place, "a key has to be a word"});
-        ++count_;
-        continue;
-      }
-      const std::string& key = pair.first.Scalar();
-      bytes_ += key.size();
-      if (!seen.insert(key).second) mistakes_.push_back({place, "'" + key + "' is given twice"});
-      node.entries.push_back({key, place, convert(pair.second, depth + 1)});
+    for (std::size_t i = 0; i + 1 < items.size(); i += 2) {
+      const Node& key = items[i];
+      Node& value = items[i + 1];
+      if (!key.is_scalar())
+        mistakes_.push_back({key.place, "a key has to be a word"});
+      else if (!seen.insert(key.text).second)
+        mistakes_.push_back({key.place, "'" + key.text + "' is given twice"});
+      else if (map.merge_keys.contains(i))
+        merged = maps_to_merge(key.place, std::move(value));
+      else
+        map.node.entries.push_back({key.text, key.place, std::move(value)});
     }
+    for (Node& source : merged)
+      for (Node::Entry& entry : source.entries)
+        if (seen.insert(entry.key).second)
+          map.node.entries.push_back({entry.key, map.node.place, std::move(entry.value)});
+  }
+
+  std::vector<Node> maps_to_merge(Place place, Node value) {
+    std::vector<Node> maps = std::exchange(value.items, {});
+    if (!value.is_list()) maps.push_back(std::move(value));
+    if (!std::ranges::all_of(maps, &Node::is_map))
+      mistakes_.push_back({place, "'<<' merges a map or a list of maps"});
+    return maps;
   }
 
   std::vector<Mistake>& mistakes_;
+  Node root_;
+  std::vector<OpenNode> open_;
+  std::map<YAML::anchor_t, Node> anchors_;
+  YAML::Mark mark_;
   int count_ = 0;
   std::size_t bytes_ = 0;
-  bool is_too_large_ = false;
 };
+
+Node read_single_document(const std::string& text, std::vector<Mistake>& mistakes) {
+  std::istringstream stream(text);
+  YAML::Parser parser(stream);
+  TreeBuilder document(mistakes), next(mistakes);
+  if (!parser.HandleNextDocument(document))
+    mistakes.push_back({{1, 1}, "the file is empty"});
+  else if (parser.HandleNextDocument(next))
+    mistakes.push_back({{next.take_root().place.line, 1},
+                        "a file holds one scenario; a second document begins here"});
+  return mistakes.empty() ? document.take_root() : Node{};
+}
 
 std::string joined(const std::vector<std::string>& parts) {
   std::string text;
@@ -146,7 +180,6 @@ std::optional<Place> end_of_utf8(const std::string& text) {
 std::string whitespace_hint(const std::string& text) {
   const auto has = [&text](const char* part) { return text.find(part) != std::string::npos; };
   if (has("\r") && !has("\n")) return "; save the file with LF or CRLF line ends";
-  if (has("\n\t")) return "; indent with spaces, not tabs";
   return has("\xc2\xa0") ? "; the file has non-breaking spaces" : "";
 }
 
@@ -168,11 +201,7 @@ Node parse_document(const std::string& text, std::vector<Mistake>& mistakes) {
     return {};
   }
   try {
-    if (std::optional<Mistake> mistake = check_single_document(text)) {
-      mistakes.push_back(std::move(*mistake));
-      return {};
-    }
-    return Converter(mistakes).convert(YAML::Load(text), 0);
+    return read_single_document(text, mistakes);
   } catch (const YAML::Exception& exception) {
     const Place place{exception.mark.line + 1, exception.mark.column + 1};
     // yaml-cpp reports its own depth limit as a bad file.

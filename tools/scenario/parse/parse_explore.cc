@@ -107,7 +107,7 @@ class ExploreParser {
     for (const auto* list : {&scenario_.always, &scenario_.finally})
       for (const NamedProperty& it : *list) watched.push_back(it.name);
     for (const std::string& name : mistakes_.texts_of(node, "breaks")) {
-      if (std::find(watched.begin(), watched.end(), name) == watched.end())
+      if (name != requirement_name && std::ranges::count(watched, name) == 0)
         mistakes_.add(node.place, "'" + name + "' is in neither 'always' nor 'finally'" +
                                       suggestion(name, watched));
       bounds_.breaks[variant].insert(name);

@@ -56,6 +56,8 @@ class HeaderParser {
       mistakes_.add(root_.place, "a scenario needs a 'title'");
     if (const Node* question = root_.find("question"))
       scenario_.question = mistakes_.text_of(*question, "question").value_or("");
+    if (const Node* title = root_.find("predict_title"))
+      scenario_.predict_title = mistakes_.text_of(*title, "predict_title").value_or("");
     if (const Node* look = root_.find("look")) scenario_.look = mistakes_.texts_of(*look, "look");
   }
 
@@ -70,7 +72,7 @@ class HeaderParser {
     if (!name) return name;
     const Result<minibroker::Era> era = era_named(*name);
     if (!era) mistakes_.add(node.place, era.error().text);
-    return era ? name : std::nullopt;
+    return era ? std::optional(era->name) : std::nullopt;
   }
 
   std::optional<std::string> parse_defect(const Node& node) {
@@ -156,6 +158,8 @@ class HeaderParser {
     if (const Node* defect = node.find("defect")) variant.defect = parse_defect(*defect);
     if (const Node* brokers = node.find("brokers")) parse_brokers(*brokers, variant.brokers);
     if (const Node* settings = node.find("settings")) variant.settings = parse_settings(*settings);
+    if (const Node* premise = node.find("premise"))
+      variant.premise = mistakes_.text_of(*premise, "premise").value_or("");
     if (const Node* fence = node.find("fence")) variant.fence = parse_fence(*fence);
     if (variant.name.empty() || is_word_of_expect(variant.name))
       mistakes_.add(node.place, "a variant cannot be called '" + variant.name +
@@ -254,12 +258,13 @@ class HeaderParser {
 }  // namespace
 
 std::vector<std::string> scenario_keys() {
-  return {"title", "question", "look",   "topics",  "brokers", "as_version", "defect", "settings",
-          "seed",  "variants", "always", "finally", "expect",  "explore",    "steps"};
+  return {"title",  "question", "look",  "topics",   "brokers",      "as_version",
+          "defect", "settings", "seed",  "variants", "always",       "finally",
+          "expect", "explore",  "steps", "relay",    "predict_title"};
 }
 
 std::vector<std::string> variant_keys() {
-  return {"name", "as_version", "brokers", "defect", "fence", "settings"};
+  return {"name", "as_version", "brokers", "defect", "fence", "settings", "premise"};
 }
 
 void parse_header(const Node& root, Scenario& scenario, Mistakes& mistakes) {

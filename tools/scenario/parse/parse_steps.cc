@@ -153,8 +153,10 @@ class StepParser {
   }
 
   void parse_option(const Node::Entry& option) {
-    if (option.key == "expect") {
+    if (option.key == "expect" || option.key == "require") {
+      if (step_.expect) mistakes_.add(option.place, "a step has 'expect' or 'require', not both");
       step_.expect = parse_expectation(option.value);
+      step_.expect->is_required = option.key == "require";
     } else if (option.key == "as") {
       step_.as = mistakes_.text_of(option.value, "as");
     } else if (option.key == "hold") {
@@ -165,15 +167,12 @@ class StepParser {
       step_.retry = mistakes_.boolean_of(option.value, "retry");
     } else if (option.key == "note") {
       step_.note = mistakes_.text_of(option.value, "note").value_or("");
-    } else if (option.key == "only") {
-      step_.only = mistakes_.texts_of(option.value, "only");
-      for (const std::string& name : step_.only) check_variant(option.value.place, name);
     }
   }
 
   void check_hold() {
     const bool is_faulty = step_.hold || step_.lose_reply;
-    const bool is_sent = step_.verb->kind == VerbKind::wire;
+    const bool is_sent = step_.verb->kind == VerbKind::wire || step_.verb->name == "relay";
     if (is_faulty && !is_sent)
       mistakes_.add(step_.place, "only a wire verb can be held or lose its reply");
     if (step_.hold && step_.lose_reply)
@@ -185,20 +184,8 @@ class StepParser {
       mistakes_.add(step_.place, "'retry' stands beside an actor's request");
   }
 
-  std::vector<std::string> variant_names() const {
-    std::vector<std::string> names;
-    for (const Variant& variant : scenario_.variants) names.push_back(variant.name);
-    return names;
-  }
-
   bool is_variant(const std::string& name) const {
-    const std::vector<std::string> names = variant_names();
-    return std::find(names.begin(), names.end(), name) != names.end();
-  }
-
-  void check_variant(Place place, const std::string& name) {
-    if (!is_variant(name))
-      mistakes_.add(place, "no variant " + in_quotes(name) + suggestion(name, variant_names()));
+    return std::ranges::count(scenario_.variants, name, &Variant::name) != 0;
   }
 
   Expectation parse_expectation(const Node& node) {
@@ -217,7 +204,7 @@ class StepParser {
       if (entry.key == "otherwise") {
         expectation.otherwise = parse_outcome(entry.value);
       } else {
-        check_variant(entry.place, entry.key);
+        check_variant_name(entry.place, entry.key, scenario_, mistakes_);
         expectation.by_variant[entry.key] = parse_outcome(entry.value);
       }
     }
@@ -258,14 +245,18 @@ class StepParser {
 
 }  // namespace
 
-void parse_steps(const Node& list, Scenario& scenario, Mistakes& mistakes) {
-  if (!list.is_list() || list.items.empty()) {
-    mistakes.add(list.place, "'steps' has to be a list of steps");
-    return;
+void check_variant_name(Place place, const std::string& name, const Scenario& scenario,
+                        Mistakes& mistakes) {
+  std::vector<std::string> names;
+  for (const Variant& variant : scenario.variants) {
+    if (variant.name == name) return;
+    names.push_back(variant.name);
   }
-  for (const Node& item : list.items)
-    if (auto step = StepParser(item, scenario, mistakes).parse())
-      scenario.steps.push_back(std::move(*step));
+  mistakes.add(place, "no variant " + in_quotes(name) + suggestion(name, names));
+}
+
+std::optional<Step> parse_step(const Node& node, const Scenario& scenario, Mistakes& mistakes) {
+  return StepParser(node, scenario, mistakes).parse();
 }
 
 }  // namespace fencepost::scenario

@@ -40,6 +40,18 @@ std::vector<std::string> variant_keys();
 
 void parse_header(const Node& root, Scenario& scenario, Mistakes& mistakes);
 void parse_steps(const Node& list, Scenario& scenario, Mistakes& mistakes);
+// A step's verb, arguments, expectation and faults; nothing when it has no known verb.
+std::optional<Step> parse_step(const Node& node, const Scenario& scenario, Mistakes& mistakes);
+// Reports a name that no variant has.
+void check_variant_name(Place place, const std::string& name, const Scenario& scenario,
+                        Mistakes& mistakes);
+// The keys `premise`, `harm` and `predict` of a step whose `only` is known.
+void parse_teaching_keys(const Node& node, const Scenario& scenario, Step& step,
+                         Mistakes& mistakes);
+// The four steps that a `relay` step stands for.
+std::vector<Step> expand_relay(const Step& relay);
+// The header key `relay`, or what the steps imply in its place.
+void parse_relays(const Node& root, Scenario& scenario, Mistakes& mistakes);
 // Topics and partitions that exist, names that were started or held, actors that can do what they
 // are told to.
 void check_steps(const Scenario& scenario, Mistakes& mistakes);

@@ -27,6 +27,10 @@ Json one_or_list(const Json& schema) {
   return {{"oneOf", Json::array({schema, {{"type", "array"}, {"items", schema}}})}};
 }
 
+Json duration_schema() {
+  return {{"type", "string"}, {"pattern", "^[0-9]+(\\.[0-9]+)? *(ms|s|m|h|d)$"}};
+}
+
 Json argument_schema(const ArgumentSpec& spec) {
   const Json text = {{"type", Json::array({"string", "number", "boolean"})}};
   const Json partition = {{"type", "string"}, {"pattern", "^.+-[0-9]+$"}};
@@ -43,7 +47,7 @@ Json argument_schema(const ArgumentSpec& spec) {
     case ArgumentType::boolean:
       return {{"type", "boolean"}};
     case ArgumentType::duration:
-      return {{"type", "string"}, {"pattern", "^[0-9]+(ms|s|m|h|d)$"}};
+      return duration_schema();
     case ArgumentType::choice:
       return {{"enum", split_at(spec.choices, '|')}};
     case ArgumentType::partition:
@@ -53,7 +57,13 @@ Json argument_schema(const ArgumentSpec& spec) {
     case ArgumentType::topics:
       return one_or_list(text);
     case ArgumentType::offsets:
-      return {{"type", "object"}, {"additionalProperties", {{"type", "integer"}}}};
+      return {{"type", Json::array({"object", "string"})},
+              {"pattern", "^consumed$"},
+              {"additionalProperties", {{"type", "integer"}}}};
+    case ArgumentType::brokers:
+      return one_or_list({{"type", "integer"}});
+    case ArgumentType::settings:
+      return {{"type", "object"}};
     case ArgumentType::parties:
       return one_or_list({{"type", "string"}});
     case ArgumentType::records:
@@ -66,7 +76,9 @@ Json verb_schema(const VerbSpec& verb) {
   Json properties = Json::object();
   Json required = Json::array();
   for (const ArgumentSpec& spec : verb.arguments) {
-    properties[std::string(spec.name)] = described(spec.meaning, argument_schema(spec));
+    std::string meaning(spec.meaning);
+    if (!spec.default_value.empty()) meaning += "; default: " + std::string(spec.default_value);
+    properties[std::string(spec.name)] = described(meaning, argument_schema(spec));
     if (spec.is_required) required.push_back(std::string(spec.name));
   }
   Json object = {{"type", "object"}, {"properties", properties}, {"additionalProperties", false}};
@@ -87,6 +99,9 @@ Json step_schema() {
   Json patterns = Json::object();
   for (const StepOption& option : step_options())
     properties[std::string(option.name)] = described(option.meaning, Json::object());
+  properties["repeat"].update({{"type", "integer"}, {"minimum", 1}});
+  properties["steps"] =
+      described("a block of steps under one only or repeat", {{"$ref", "#/properties/steps"}});
   for (const VerbSpec& verb : actor_verbs())
     patterns["^[^.]+\\." + std::string(verb.name) + "$"] = verb_schema(verb);
   for (const VerbSpec& verb : world_verbs()) {
@@ -124,7 +139,8 @@ Json topic_schema() {
 Json era_schema() {
   Json names = Json::array();
   for (const minibroker::Era& era : minibroker::eras()) names.push_back(era.name);
-  return {{"enum", names}};
+  const Json with_patch = {{"type", "string"}, {"pattern", R"(^[0-9]+\.[0-9]+\.[0-9]+$)"}};
+  return {{"anyOf", Json::array({{{"enum", names}}, with_patch})}};
 }
 
 Json defect_schema() {
@@ -137,6 +153,7 @@ Json variant_schema() {
   return {{"type", "object"},
           {"properties",
            {{"name", {{"type", "string"}}},
+            {"premise", {{"type", "string"}}},
             {"as_version", era_schema()},
             {"defect", defect_schema()},
             {"brokers", {{"type", "integer"}, {"minimum", 1}}},
@@ -146,9 +163,21 @@ Json variant_schema() {
           {"additionalProperties", false}};
 }
 
+Json relay_schema() {
+  const Json topics = one_or_list({{"type", "string"}});
+  return described(
+      "the topics that the exactly-once properties compare",
+      one_or_list({{"type", "object"},
+                   {"properties", {{"from", topics}, {"to", topics}, {"group", topics}}},
+                   {"required", Json::array({"from", "to"})},
+                   {"additionalProperties", false}}));
+}
+
 Json explore_schema() {
   const Json count = {{"type", "integer"}, {"minimum", 0}, {"maximum", 9}};
-  const Json names = one_or_list({{"enum", property_names()}});
+  std::vector<std::string> breakable = property_names();
+  breakable.emplace_back(requirement_name);
+  const Json names = one_or_list({{"enum", breakable}});
   const Json breaks = {
       {"anyOf", Json::array({names, {{"type", "object"}, {"additionalProperties", names}}})}};
   Json properties = {
@@ -160,8 +189,8 @@ Json explore_schema() {
       {"held", described("how many requests may be late, or never arrive", count)},
       {"held_markers", described("how many WriteTxnMarkers requests may be late", count)},
       {"lost_replies", described("how many answers may be lost after they took effect", count)},
-      {"clock", described("times that may pass, each once, at any moment",
-                          one_or_list({{"type", "string"}, {"pattern", "^[0-9]+(ms|s|m|h|d)$"}}))},
+      {"clock",
+       described("times that may pass, each once, at any moment", one_or_list(duration_schema()))},
       {"steps", described("the longest schedule", {{"type", "integer"}, {"minimum", 1}})},
       {"breaks", described("the properties that a schedule has to break, by variant", breaks)}};
   return {{"type", Json::array({"object", "null"})},
@@ -180,6 +209,8 @@ std::string scenario_schema() {
                        {"properties",
                         {{"title", text},
                          {"question", text},
+                         {"predict_title", text},
+                         {"relay", relay_schema()},
                          {"look", one_or_list(text)},
                          {"topics", {{"type", "object"}, {"additionalProperties", topic_schema()}}},
                          {"defect", defect_schema()},

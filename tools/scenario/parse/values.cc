@@ -63,6 +63,7 @@ Result<ArgumentValue> parse_topics(const ArgumentSpec& spec, const Node& node) {
 }
 
 Result<ArgumentValue> parse_offsets(const ArgumentSpec& spec, const Node& node) {
+  if (node.text == "consumed") return ArgumentValue(node.text);
   if (!node.is_map() || node.entries.empty()) return wanted(spec, node);
   OffsetMap offsets;
   for (const Node::Entry& entry : node.entries) {
@@ -84,6 +85,41 @@ Result<ArgumentValue> parse_records(const ArgumentSpec& spec, const Node& node) 
   return ArgumentValue(records);
 }
 
+Result<ArgumentValue> parse_broker_ids(const ArgumentSpec& spec, const Node& node) {
+  for (const Node& item : as_list(node))
+    if (!parse_number<std::int32_t>(item.text)) return wanted(spec, node);
+  return parse_topics(spec, node);
+}
+
+Result<ArgumentValue> parse_setting_changes(const ArgumentSpec& spec, const Node& node) {
+  if (node.entries.empty()) return wanted(spec, node);
+  std::vector<KeyValue> changes;
+  for (const Node::Entry& entry : node.entries) {
+    if (!entry.value.is_scalar() && !entry.value.is_null()) return wanted(spec, node);
+    changes.push_back({entry.key, std::nullopt});
+    if (entry.value.is_scalar()) changes.back().value = entry.value.text;
+  }
+  return ArgumentValue(changes);
+}
+
+std::string_view take_leading(std::string_view& text, std::string_view letters) {
+  const std::string_view taken = text.substr(0, text.find_first_not_of(letters));
+  text.remove_prefix(taken.size());
+  return taken;
+}
+
+// 0.DIGITS of a unit; nothing unless that is a whole number of milliseconds.
+std::optional<Duration> fraction_of(Duration unit, std::string_view digits) {
+  Duration sum{};
+  for (const char digit : digits.substr(0, digits.find_last_not_of('0') + 1)) {
+    if (unit.count() % 10 != 0) return std::nullopt;
+    unit /= 10;
+    sum += unit * (digit - '0');
+  }
+  if (sum % milliseconds(1) != Duration{}) return std::nullopt;
+  return sum;
+}
+
 }  // namespace
 
 Result<Duration> parse_duration(std::string_view text) {
@@ -94,14 +130,21 @@ Result<Duration> parse_duration(std::string_view text) {
   constexpr std::array units{Unit{"ms", 1'000'000}, Unit{"s", 1'000'000'000},
                              Unit{"m", 60'000'000'000}, Unit{"h", 3'600'000'000'000},
                              Unit{"d", 86'400'000'000'000}};
-  const std::size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
-  const std::optional<std::int64_t> count = parse_number<std::int64_t>(text.substr(0, digits));
-  const std::string_view name = text.substr(digits);
+  constexpr std::string_view digits = "0123456789";
+  std::string_view name = text;
+  std::optional<std::int64_t> count = parse_number<std::int64_t>(take_leading(name, digits));
+  const std::string_view point = take_leading(name, ".");
+  const std::string_view decimals = take_leading(name, digits);
+  if (point.size() != (decimals.empty() ? 0 : 1)) count.reset();
+  take_leading(name, " ");
   for (const Unit& unit : units) {
     if (unit.name != name || !count) continue;
     if (*count > std::numeric_limits<std::int64_t>::max() / unit.nanoseconds / 100)
       return invalid_argument("'" + std::string(text) + "' is longer than a run can last");
-    return Duration(*count * unit.nanoseconds);
+    const std::optional<Duration> fraction = fraction_of(Duration(unit.nanoseconds), decimals);
+    if (!fraction)
+      return invalid_argument(in_quotes(text) + " is not a whole number of milliseconds");
+    return Duration(*count * unit.nanoseconds) + *fraction;
   }
   std::string reason = count && name.empty()    ? "' has no unit"
                        : !count || name.empty() ? "' is not a duration"
@@ -159,6 +202,10 @@ Result<ArgumentValue> parse_argument(const ArgumentSpec& spec, const Node& node)
       return parse_topics(spec, node);
     case ArgumentType::offsets:
       return parse_offsets(spec, node);
+    case ArgumentType::brokers:
+      return parse_broker_ids(spec, node);
+    case ArgumentType::settings:
+      return parse_setting_changes(spec, node);
     case ArgumentType::records:
       return parse_records(spec, node);
   }

@@ -15,4 +15,8 @@ scenario_sources += files(
   'property.cc',
   'recovery_is_complete.cc',
   'snapshots.cc',
+  'exactly_once.cc',
+  'log_cursor.cc',
+  'relay_ledger.cc',
+  'some_transaction_commits.cc',
 )

@@ -35,6 +35,9 @@ constexpr std::array makers{
     PropertyMaker{"newest_snapshot_survives", make_newest_snapshot_survives, true},
     PropertyMaker{"committed_offsets_never_lead_snapshots",
                   make_committed_offsets_never_lead_snapshots, true},
+    PropertyMaker{"each_input_is_output_once", make_each_input_is_output_once},
+    PropertyMaker{"every_input_is_output", make_every_input_is_output},
+    PropertyMaker{"some_transaction_commits", make_some_transaction_commits},
 };
 
 const PropertyMaker* find_maker(const std::string& name) {
@@ -76,6 +79,10 @@ std::unique_ptr<Property> make_property(const std::string& name) {
 bool looks_at_snapshots(const std::string& name) {
   const PropertyMaker* maker = find_maker(name);
   return maker != nullptr && maker->looks_at_snapshots;
+}
+
+bool looks_at_relays(const std::string& name) {
+  return name == "each_input_is_output_once" || name == "every_input_is_output";
 }
 
 std::vector<std::string> property_names() {

@@ -117,11 +117,16 @@ std::unique_ptr<Property> make_recovery_is_complete();
 std::unique_ptr<Property> make_operations_are_linearizable();
 std::unique_ptr<Property> make_newest_snapshot_survives();
 std::unique_ptr<Property> make_committed_offsets_never_lead_snapshots();
+std::unique_ptr<Property> make_each_input_is_output_once();
+std::unique_ptr<Property> make_every_input_is_output();
+std::unique_ptr<Property> make_some_transaction_commits();
 
 // A new one of that name, which has to exist.
 std::unique_ptr<Property> make_property(const std::string& name);
 // Whether the property of that name is about snapshots: without a topic for them it would hold
 // whatever happens.
 bool looks_at_snapshots(const std::string& name);
+// Whether the property of that name needs Scenario::relays.
+bool looks_at_relays(const std::string& name);
 
 }  // namespace fencepost::scenario

@@ -54,7 +54,8 @@ Actor::Actor(const Actor& other, World& world, TopicNames& names)
       added_partitions(other.added_partitions),
       added_groups(other.added_groups),
       transaction(other.transaction),
-      is_transaction_used(other.is_transaction_used) {
+      is_transaction_used(other.is_transaction_used),
+      consumed(other.consumed) {
   for (const auto& session : other.sessions)
     sessions.push_back(std::make_unique<client::TransactionalSession>(client, *session));
   for (const auto& [its_group, member] : other.members)
@@ -90,10 +91,26 @@ bool StepRun::is_final(const Error& error) const {
   return outcome != "CANNOT_CONNECT" || !may_ask_again(outcome);
 }
 
+OffsetMap offsets_to_commit(const StepRun& run) {
+  const bool is_consumed = run.arguments().text("offsets") && run.actor->consumed;
+  return is_consumed ? run.actor->consumed->next_offsets : run.arguments().offsets("offsets");
+}
+
+bool has_nothing_to_send(const Step& step, const Actor& actor) {
+  if (actor.consumed && !actor.consumed->records.empty()) return false;
+  if (step.verb->name != "end_txn")
+    return step.verb->name == "transform" || step.arguments.text("offsets");
+  return actor.consumed && !actor.is_transaction_used && actor.added_partitions.empty() &&
+         actor.added_groups.empty() && !step.arguments.has("producer_id");
+}
+
 asio::awaitable<void> perform(StepRun& run) {
   const VerbAction* action = find_action(run.step->verb->name);
   CHECK(action != nullptr);
-  co_await action->perform(run);
+  if (has_nothing_to_send(*run.step, *run.actor))
+    run.answer.detail = "nothing was consumed, so nothing is sent";
+  else
+    co_await action->perform(run);
   run.is_done = true;
 }
 

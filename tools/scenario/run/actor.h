@@ -41,6 +41,12 @@ class Naming {
 
 using client::ConsumerMember;
 
+// What an actor's last `consume` read.
+struct Consumed {
+  std::vector<KeyValue> records;
+  OffsetMap next_offsets;
+};
+
 struct Actor {
   Actor(std::string actor_name, World& world, TopicNames& names);
   // The same one, which has to be idle, in a copy of its world.
@@ -62,6 +68,7 @@ struct Actor {
   std::set<std::string> added_groups;
   int transaction = 0;               // its number, of those in which the actor asked for something
   bool is_transaction_used = false;  // it has, in this one
+  std::optional<Consumed> consumed;
 
   // The number for what it asks for now.
   int use_transaction() {
@@ -108,8 +115,18 @@ std::span<const VerbAction> group_actions();
 std::span<const VerbAction> read_actions();
 std::span<const VerbAction> admin_actions();
 std::span<const VerbAction> processor_actions();
+std::span<const VerbAction> operator_actions();
 void kill_processor(Actor& actor);
 // `join` with protocol consumer.
 asio::awaitable<void> join_consumer_group(StepRun& run);
+// One heartbeat of the consumer group protocol; the response updates `member`.
+asio::awaitable<void> send_consumer_heartbeat(StepRun& run, ConsumerMember& member);
+// The group's committed offset, or -1. On failure nothing, with the reason in the run's answer.
+asio::awaitable<std::optional<std::int64_t>> await_committed_offset(
+    StepRun& run, const TopicPartition& partition);
+// The step's `offsets`, with `consumed` resolved.
+OffsetMap offsets_to_commit(const StepRun& run);
+// Whether the step sends no request because the actor's last `consume` found no records.
+bool has_nothing_to_send(const Step& step, const Actor& actor);
 
 }  // namespace fencepost::scenario

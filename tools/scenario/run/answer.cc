@@ -37,11 +37,12 @@ std::string outcome_of(ErrorKind kind) {
 bool matches(const Node& expected, const Node& actual) {
   if (expected.is_map()) {
     if (!actual.is_map() || actual.entries.size() != expected.entries.size()) return false;
-    return std::all_of(expected.entries.begin(), expected.entries.end(),
-                       [&](const Node::Entry& entry) {
-                         const Node* value = actual.find(entry.key);
-                         return value != nullptr && matches(entry.value, *value);
-                       });
+    std::map<std::string_view, const Node*> values;
+    for (const Node::Entry& entry : actual.entries) values.emplace(entry.key, &entry.value);
+    return std::ranges::all_of(expected.entries, [&](const Node::Entry& entry) {
+      const auto at = values.find(entry.key);
+      return at != values.end() && matches(entry.value, *at->second);
+    });
   }
   if (expected.is_list())
     return actual.is_list() && std::equal(expected.items.begin(), expected.items.end(),

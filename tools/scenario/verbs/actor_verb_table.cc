@@ -32,6 +32,7 @@ constexpr ArgumentSpec assignor{"assignor", choice, "default range", false,
 constexpr ArgumentSpec owned{"owned", partitions,
                              "what it says that it owns, for cooperative_sticky"};
 constexpr ArgumentSpec isolation{"isolation", choice, "what is visible", false, isolation_levels};
+constexpr ArgumentSpec acks{"acks", int16, "-1, 0 or 1; default -1"};
 constexpr ArgumentSpec timeout{"timeout", duration, "how long to wait for an answer; default 30s"};
 
 constexpr std::array init_producer_id_arguments{
@@ -60,7 +61,7 @@ constexpr std::array produce_arguments{
     ArgumentSpec{"transactional", boolean, "default: whether the actor has a transactional id"},
     ArgumentSpec{"base_sequence", int32, "instead of the next one"},
     ArgumentSpec{"age", duration, "how old its records say that they are; default 0s"},
-    ArgumentSpec{"acks", int16, "-1 (default), 0 or 1"},
+    acks,
     transactional_id,
     producer_id,
     producer_epoch,
@@ -181,6 +182,37 @@ constexpr std::array recover_arguments{
                  "high_watermark|last_stable_offset"},
     ArgumentSpec{"stall_timeout", duration, "without progress; default 3m"}};
 constexpr std::array watermarks_arguments{ArgumentSpec{"of", partition, "the partition", true}};
+
+constexpr ArgumentSpec input{"from", partition, "the input partition", true};
+constexpr ArgumentSpec output{"to", partition, "the output partition", true};
+constexpr ArgumentSpec max_records{"max_records", int32,
+                                   "the most records to consume; default 500"};
+constexpr ArgumentSpec stable_offset{
+    "require_stable", boolean, "wait while a transaction has an offset pending; default true"};
+constexpr ArgumentSpec append{"append", text, "added to the end of each value; default nothing"};
+constexpr std::array consume_arguments{
+    input,
+    group,
+    max_records,
+    stable_offset,
+    isolation.by_default("read_committed"),
+    ArgumentSpec{"start", int64,
+                 "the first offset to read; default the committed offset, or the earliest"},
+    ArgumentSpec{"stall_timeout", duration, "how long to wait for a stable offset; default 3m"}};
+constexpr std::array transform_arguments{output, append, acks, timeout, version};
+constexpr std::array relay_arguments{
+    input,
+    output,
+    group,
+    max_records,
+    stable_offset,
+    isolation.by_default("read_committed"),
+    append,
+    generation,
+    member_id,
+    ArgumentSpec{"version", int16,
+                 "of TxnOffsetCommit, where 2 sends no generation; default the newest"},
+    ArgumentSpec{"result", choice, "how the transaction ends; default commit", false, results}};
 
 constexpr std::array producer_returns{
     ReturnSpec{"producer_id", Shape::number, "what it was given"},
@@ -391,6 +423,25 @@ constexpr std::array all_verbs{
              "of",
              watermarks_arguments,
              watermarks_returns},
+
+    VerbSpec{"consume",
+             VerbKind::composite,
+             {},
+             "reads from the group's committed offset and remembers the records",
+             "from",
+             consume_arguments,
+             read_returns},
+    VerbSpec{"transform", VerbKind::wire, ApiKey::produce,
+             "writes the consumed records as one batch", "to", transform_arguments,
+             produce_returns},
+    VerbSpec{"relay",
+             VerbKind::composite,
+             {},
+             "four steps: consume, transform, txn_offset_commit and end_txn",
+             "",
+             relay_arguments,
+             producer_returns,
+             Needs::producer},
 
     VerbSpec{"crash",
              VerbKind::actor,

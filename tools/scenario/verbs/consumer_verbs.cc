@@ -27,8 +27,9 @@ ConsumerMember& consumer_of(StepRun& run) {
   return member;
 }
 
-// One heartbeat; what it answers is in the member, and in the run's answer.
-asio::awaitable<void> beat(StepRun& run, ConsumerMember& member) {
+}  // namespace
+
+asio::awaitable<void> send_consumer_heartbeat(StepRun& run, ConsumerMember& member) {
   const Call<ConsumerGroupHeartbeatResponse> call = [&run, &member](CallOptions options) {
     const std::string group = run.naming->real(run.actor->group);
     return run.actor->client.call_coordinator(
@@ -38,8 +39,6 @@ asio::awaitable<void> beat(StepRun& run, ConsumerMember& member) {
   const auto response = co_await attempt<ConsumerGroupHeartbeatResponse>(run, call);
   if (run.answer.outcome == "NONE") member.apply(run.actor->client, *response);
 }
-
-}  // namespace
 
 asio::awaitable<void> join_consumer_group(StepRun& run) {
   ConsumerMember& member = consumer_of(run);
@@ -51,7 +50,7 @@ asio::awaitable<void> join_consumer_group(StepRun& run) {
   if (!metadata) run.answer = answer_of(metadata.error());
   if (!metadata) co_return;
   while (true) {
-    co_await beat(run, member);
+    co_await send_consumer_heartbeat(run, member);
     const std::string outcome = run.answer.outcome;
     if (outcome == "UNKNOWN_MEMBER_ID" || outcome == "FENCED_MEMBER_EPOCH") {
       member.reset();
@@ -65,7 +64,8 @@ asio::awaitable<void> join_consumer_group(StepRun& run) {
     }
     co_await clock.sleep_until(clock.now() + between_heartbeats);
   }
-  if (run.answer.outcome == "NONE") co_await beat(run, member);  // says that it has it
+  if (run.answer.outcome == "NONE")
+    co_await send_consumer_heartbeat(run, member);  // says that it has it
   if (run.answer.outcome != "NONE") co_return;
   std::vector<std::string> assigned;
   for (const TopicPartition& it : member.assignment)

@@ -142,7 +142,7 @@ asio::awaitable<void> leave_group(StepRun& run) {
 asio::awaitable<void> offset_commit(StepRun& run) {
   GroupMember& member = member_of(run);
   std::vector<client::CommittedOffset> offsets;
-  for (const auto& [partition, offset] : run.arguments().offsets("offsets"))
+  for (const auto& [partition, offset] : offsets_to_commit(run))
     offsets.push_back({run.naming->real(partition), offset});
   const Call<OffsetCommitResponse> call = [&run, &member, offsets](CallOptions options) {
     return member.offset_commit(offsets, member_overrides(run, options));
@@ -172,7 +172,50 @@ asio::awaitable<void> offset_fetch(StepRun& run) {
   run.answer.set("offsets", map_node(offsets));
 }
 
+// As a consumer does while it waits. False once the group has removed the member.
+asio::awaitable<bool> keep_session_alive(StepRun& run, GroupMember& member) {
+  const auto consumer = run.actor->consumers.find(run.actor->group);
+  if (consumer != run.actor->consumers.end())
+    co_await send_consumer_heartbeat(run, consumer->second);
+  else if (!member.member_id().empty())
+    co_await heartbeat(run);
+  const std::string& outcome = run.answer.outcome;
+  co_return outcome != "UNKNOWN_MEMBER_ID" && outcome != "ILLEGAL_GENERATION" &&
+      !outcome.starts_with("FENCED_");
+}
+
 }  // namespace
+
+asio::awaitable<std::optional<std::int64_t>> await_committed_offset(
+    StepRun& run, const TopicPartition& partition) {
+  const std::string unstable = to_string(ErrorCode::unstable_offset_commit);
+  GroupMember& member = member_of(run);
+  client::Clock& clock = run.world->clock();
+  const Instant deadline =
+      clock.now() + run.arguments().duration("stall_timeout").value_or(std::chrono::minutes(3));
+  const std::vector<TopicPartition> partitions{run.naming->real(partition)};
+  const bool require_stable = run.arguments().boolean("require_stable").value_or(true);
+  const Call<OffsetFetchResponse> call = [&](CallOptions options) {
+    return member.offset_fetch(partitions, require_stable, member_overrides(run, options));
+  };
+  // This loop retries that error itself, with heartbeats in between.
+  const bool may_wait = run.may_ask_again(unstable);
+  run.expected_errors.push_back(unstable);
+  for (Duration backoff = milliseconds(100);;
+       backoff = std::min(backoff * 4, member.options().session_timeout / 3)) {
+    const auto response = co_await attempt<OffsetFetchResponse>(run, call);
+    if (run.answer.outcome == "NONE") {
+      const std::vector<client::FetchedOffset> offsets = client::fetched_offsets(*response);
+      const std::int64_t offset = offsets.empty() ? -1 : offsets.front().offset;
+      co_return offset;
+    }
+    if (run.answer.outcome != unstable || !may_wait || clock.now() + backoff > deadline)
+      co_return std::nullopt;
+    const bool is_member = co_await keep_session_alive(run, member);
+    if (!is_member) co_return std::nullopt;
+    co_await clock.sleep_until(clock.now() + backoff);
+  }
+}
 
 std::span<const VerbAction> group_actions() {
   static constexpr std::array actions{

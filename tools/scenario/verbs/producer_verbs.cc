@@ -121,17 +121,24 @@ NewRecord record_of(const StepRun& run, const KeyValue& it) {
 }
 
 std::vector<KeyValue> written_records(const StepRun& run) {
+  if (run.step->verb->name == "transform") {
+    std::vector<KeyValue> outputs = run.actor->consumed->records;
+    for (KeyValue& it : outputs)
+      if (it.value) *it.value += run.arguments().text("append").value_or("");
+    return outputs;
+  }
   std::vector<KeyValue> records = run.arguments().records("records");
   if (records.empty())
     records.push_back({run.arguments().text("key"), run.arguments().text("value")});
   return records;
 }
 
-client::ProduceCall produce_call(const StepRun& run, CallOptions options) {
+client::ProduceCall produce_call(const StepRun& run, const std::vector<KeyValue>& records,
+                                 CallOptions options) {
   const Arguments& arguments = run.arguments();
   client::ProduceCall call;
   call.partition = run.naming->real(arguments.partitions("to").front());
-  for (const KeyValue& it : written_records(run)) call.records.push_back(record_of(run, it));
+  for (const KeyValue& it : records) call.records.push_back(record_of(run, it));
   if (const auto sequence = arguments.integer("base_sequence"))
     call.base_sequence = static_cast<std::int32_t>(*sequence);
   call.is_transactional = arguments.boolean("transactional").value_or(true);
@@ -141,6 +148,7 @@ client::ProduceCall produce_call(const StepRun& run, CallOptions options) {
 }
 
 asio::awaitable<void> produce(StepRun& run) {
+  const std::vector<KeyValue> records = written_records(run);
   TransactionalSession& session = session_of(run);
   const TopicPartition partition = run.arguments().partitions("to").front();
   const bool is_transactional = run.arguments().boolean("transactional").value_or(true);
@@ -154,8 +162,8 @@ asio::awaitable<void> produce(StepRun& run) {
   const int transaction = run.actor->use_transaction();
   // What may be in the log is sent again as the same batch.
   std::optional<std::int32_t> sequence;
-  const Call<ProduceResponse> call = [&run, &session, &sequence](CallOptions options) {
-    client::ProduceCall attempted = produce_call(run, options);
+  const Call<ProduceResponse> call = [&run, &session, &records, &sequence](CallOptions options) {
+    client::ProduceCall attempted = produce_call(run, records, options);
     if (sequence.has_value()) attempted.base_sequence = sequence;
     attempted.sequence_in_doubt = &sequence;
     return session.produce(std::move(attempted));
@@ -167,7 +175,7 @@ asio::awaitable<void> produce(StepRun& run) {
     for (const auto& it : topic.partition_responses) offset = it.base_offset;
   run.answer.set("offset", number_node(offset));
   run.deeds.writes.push_back({run.actor->name, identity.id, identity.epoch, partition, offset,
-                              transaction, written_records(run), run.is_in_background()});
+                              transaction, records, run.is_in_background()});
 }
 
 // What the commit shows of the member.
@@ -212,8 +220,9 @@ asio::awaitable<void> txn_offset_commit(StepRun& run) {
     co_await add_offsets(run, session, group, false);
     if (run.answer.outcome != "NONE") co_return;
   }
+  run.actor->use_transaction();
   std::vector<client::CommittedOffset> offsets;
-  for (const auto& [partition, offset] : arguments.offsets("offsets"))
+  for (const auto& [partition, offset] : offsets_to_commit(run))
     offsets.push_back({run.naming->real(partition), offset});
   const Call<TxnOffsetCommitResponse> call = [&run, &session, metadata,
                                               offsets](CallOptions options) {
@@ -233,14 +242,17 @@ asio::awaitable<void> end_txn(StepRun& run) {
   const Call<EndTxnResponse> call = [&run, &session, is_commit](CallOptions options) {
     return session.end_txn(is_commit, overrides_of(run, options));
   };
-  co_await attempt<EndTxnResponse>(run, call);
+  const auto response = co_await attempt<EndTxnResponse>(run, call);
   if (run.answer.outcome != "NONE") co_return;
   run.actor->added_partitions.clear();
   run.actor->added_groups.clear();
   run.deeds.ends.push_back({run.actor->name, transaction, is_commit});
   if (transaction == run.actor->transaction) run.actor->leave_transaction();
-  run.answer.set("producer_id", number_node(session.identity().id));
-  run.answer.set("producer_epoch", number_node(session.identity().epoch));
+  // Before version 5 the response has no identity: it stays the one that was sent.
+  client::ProducerIdentity identity = identity_of(run, session);
+  if (response->producer_id >= 0) identity = {response->producer_id, response->producer_epoch};
+  run.answer.set("producer_id", number_node(identity.id));
+  run.answer.set("producer_epoch", number_node(identity.epoch));
 }
 
 asio::awaitable<void> add_partitions_to_txn(StepRun& run) {
@@ -261,6 +273,7 @@ std::span<const VerbAction> producer_actions() {
       VerbAction{"init_producer_id", init_producer_id},
       VerbAction{"add_partitions_to_txn", add_partitions_to_txn},
       VerbAction{"produce", produce},
+      VerbAction{"transform", produce},
       VerbAction{"add_offsets_to_txn", add_offsets_to_txn},
       VerbAction{"txn_offset_commit", txn_offset_commit},
       VerbAction{"end_txn", end_txn},

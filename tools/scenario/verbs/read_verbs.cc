@@ -222,6 +222,71 @@ asio::awaitable<void> read(StepRun& run) {
   run.deeds.reads.push_back(std::move(fact));
 }
 
+// An actor that has not joined its group assigns partitions to itself.
+bool may_consume(const Actor& actor, const TopicPartition& partition) {
+  const auto consumer = actor.consumers.find(actor.group);
+  if (consumer != actor.consumers.end())
+    return std::ranges::count(consumer->second.assignment, partition) != 0;
+  const auto member = actor.members.find(actor.group);
+  return member == actor.members.end() || member->second->member_id().empty() ||
+         std::ranges::count(member->second->assignment(), partition) != 0;
+}
+
+std::optional<std::string> exact_text(const std::optional<SharedBytes>& bytes) {
+  if (!bytes) return std::nullopt;
+  return std::string(bytes->view().begin(), bytes->view().end());
+}
+
+// Fetches into the actor's `consumed`, until the visible log ends or `max_records` are there.
+asio::awaitable<void> consume_from(StepRun& run, std::int64_t position, ReadFact& fact) {
+  const IsolationLevel isolation = isolation_of(run, IsolationLevel::read_committed);
+  std::int64_t wanted = run.arguments().integer("max_records").value_or(500);
+  fact.is_committed = isolation == IsolationLevel::read_committed;
+  FetchCall call = fetch_call(run, position, isolation);
+  // A few records should not cost a megabyte. The first batch comes whatever its size.
+  call.bytes_max = static_cast<std::int32_t>(std::min<std::int64_t>(call.bytes_max, wanted * 1024));
+  while (wanted > 0) {
+    const auto fetched = co_await fetch_once(run, call);
+    if (!fetched) co_return;
+    const Result<Poll> poll = take_poll(*fetched, call.offset, isolation, parse_reader_mistake(""));
+    if (!poll) {
+      run.answer = answer_of(poll.error());
+      co_return;
+    }
+    for (const protocol::Record& record : poll->records) {
+      if (wanted-- == 0) break;
+      fact.records.push_back(key_value(record));
+      run.actor->consumed->records.push_back({exact_text(record.key), exact_text(record.value)});
+      run.actor->consumed->next_offsets[fact.partition] = record.offset + 1;
+    }
+    const std::int64_t end =
+        fact.is_committed ? fetched->last_stable_offset : fetched->high_watermark;
+    if (poll->position >= end || poll->position == call.offset) break;
+    call.offset = poll->position;
+  }
+}
+
+asio::awaitable<void> consume(StepRun& run) {
+  Actor& actor = *run.actor;
+  actor.group = run.arguments().text("group").value_or(actor.group);
+  actor.consumed.emplace();
+  ReadFact fact;
+  fact.partition = run.arguments().partitions("from").front();
+  if (may_consume(actor, run.naming->real(fact.partition))) {
+    std::optional<std::int64_t> start = run.arguments().integer("start");
+    if (!start) start = co_await await_committed_offset(run, fact.partition);
+    if (start && *start < 0)
+      start = co_await list_offset(run, fact.partition, client::earliest_timestamp,
+                                   IsolationLevel::read_uncommitted);
+    if (start) co_await consume_from(run, *start, fact);
+  } else {
+    run.answer.detail = to_string(fact.partition) + " is not assigned to " + actor.name;
+  }
+  if (run.answer.outcome != "NONE") co_return;
+  set_records(run.answer, fact.records);
+  run.deeds.reads.push_back(std::move(fact));
+}
+
 std::int64_t current_high_watermark(const StepRun& run, const TopicPartition& partition) {
   const minibroker::Cluster* cluster = run.world->cluster();
   if (cluster == nullptr) return -1;
@@ -266,6 +331,7 @@ std::span<const VerbAction> read_actions() {
       VerbAction{"watermarks", watermarks},
       VerbAction{"fetch", fetch},
       VerbAction{"read", read},
+      VerbAction{"consume", consume},
       VerbAction{"recover", recover},
   };
   return actions;

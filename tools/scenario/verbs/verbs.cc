@@ -19,6 +19,12 @@ constexpr std::array options{
                "false: a retriable error is the answer; true: it is tried again even if expected"},
     StepOption{"note", "printed with the step"},
     StepOption{"only", "the variants in which the step runs"},
+    StepOption{"require", "like expect, and explore checks it in every schedule"},
+    StepOption{"repeat", "how often the step or block runs; $i in it counts from 0"},
+    StepOption{"counter", "the name of repeat's counter, instead of i"},
+    StepOption{"premise", "a given fact, shown before the result"},
+    StepOption{"harm", "the damage that the expected result does: a text, or texts by variant"},
+    StepOption{"predict", "a question about the result: {question, choices, answer}"},
 };
 
 const VerbSpec* find_in(std::span<const VerbSpec> table, std::string_view name) {
@@ -73,7 +79,11 @@ std::string_view to_string(ArgumentType type) {
     case topics:
       return "a topic or a list of them";
     case offsets:
-      return "offsets such as {in-0: 10}";
+      return "offsets such as {in-0: 10}, or consumed";
+    case brokers:
+      return "broker ids such as [2, 3]";
+    case settings:
+      return "settings such as {retention.ms: 1h}";
     case parties:
       return "a node or a list of them: broker-1, controller, clients, or an actor";
     case records:

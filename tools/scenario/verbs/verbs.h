@@ -26,6 +26,8 @@ enum class ArgumentType {
   offsets,     // {in-0: 10}
   records,     // [k1=s1, k2=s2]
   parties,     // broker-1, controller, clients or an actor; one or a list
+  brokers,     // [2, 3]; stored as texts
+  settings,    // {retention.ms: 1h}; stored as records
 };
 
 struct ArgumentSpec {
@@ -34,6 +36,11 @@ struct ArgumentSpec {
   std::string_view meaning;
   bool is_required = false;
   std::string_view choices = {};
+  std::string_view default_value = {};  // for the reference and the schema
+
+  constexpr ArgumentSpec by_default(std::string_view value) const {
+    return {name, type, meaning, is_required, choices, value};
+  }
 };
 
 enum class Shape { number, text, boolean, list, map };
@@ -74,6 +81,8 @@ struct VerbSpec {
 // both tables: P.crash is a client, crash is a broker.
 std::span<const VerbSpec> actor_verbs();
 std::span<const VerbSpec> world_verbs();
+// The part of actor_verbs() that changes or lists topics, groups, configs, features and replicas.
+std::span<const VerbSpec> operator_verbs();
 const VerbSpec* find_actor_verb(std::string_view name);
 const VerbSpec* find_world_verb(std::string_view name);
 std::string_view to_string(ArgumentType type);

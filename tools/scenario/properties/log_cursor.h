@@ -1,0 +1,40 @@
+// A position in a partition's batches, so that a property reads each batch once and not after every
+// step.
+#pragma once
+
+#include <span>
+
+#include "minibroker/events.h"
+
+namespace fencepost::scenario {
+
+class LogCursor {
+ public:
+  using Batches = std::span<const minibroker::BatchSummary>;
+
+  // Whether batches that were read may have changed: by truncation, deletion, compaction or a new
+  // leader. The caller then starts over with a new cursor.
+  bool is_outdated(const minibroker::PartitionState& partition) const;
+  // The unread batches that begin below `end`.
+  Batches read(const minibroker::PartitionState& partition,
+               std::int64_t end = minibroker::all_offsets);
+  // The unread batches whose outcome is final: below the last stable offset and any open batch.
+  Batches read_stable(const minibroker::PartitionState& partition);
+  Batches unread(const minibroker::PartitionState& partition) const {
+    return Batches(partition.batches).subspan(count_);
+  }
+
+ private:
+  std::size_t count_ = 0;
+  std::int64_t last_base_offset_ = -1;
+  std::int64_t last_stable_offset_ = 0;
+  std::int32_t leader_epoch_ = -1;
+};
+
+// The batch with that base offset, or nullptr.
+const minibroker::BatchSummary* find_batch(const minibroker::PartitionState& partition,
+                                           std::int64_t base_offset);
+// Whether the batch is committed or outside any transaction.
+bool is_committed_data(const minibroker::BatchSummary& batch);
+
+}  // namespace fencepost::scenario
