@@ -85,7 +85,8 @@ class Play {
     const std::array<Instant, 2> began{players_[0].side().now(), players_[1].side().now()};
     for (Player& player : players_) player.begin(step);
     played_.exchanges.resize(index + 1);
-    const Answers answers = take(connection, Player::may_wait(step));
+    Answers answers = take(connection, Player::may_wait(step));
+    retry_slower_side(step, answers);
     if (is_interrupted()) return;
     compare(index, answers);
     if (played_.difference) return;
@@ -110,6 +111,19 @@ class Play {
     answers[1 - first_] = second.take(connection, patience);
     if (answers[1 - first_] && !answers[first_]) answers[first_] = first.take(connection, lag_max);
     return answers;
+  }
+
+  // A loaded broker may still be busy after the usual retries, when the other side is done.
+  void retry_slower_side(const Step& step, Answers& answers) {
+    if (!answers[0] || !answers[1] || answers[0]->is_busy == answers[1]->is_busy) return;
+    const std::size_t slower = answers[0]->is_busy ? 0 : 1;
+    Player& player = players_[slower];
+    if (player.side().is_simulated()) return;
+    const Instant deadline = player.side().now() + lag_max;
+    while (answers[slower] && answers[slower]->is_busy && player.side().now() < deadline) {
+      player.begin(step);
+      answers[slower] = player.take(Player::connection_of(step), answer_time_max);
+    }
   }
 
   // What one step has let go on.

@@ -32,6 +32,13 @@ void collect_errors(const json& value, std::vector<ErrorCode>* errors) {
   }
 }
 
+bool is_success(const json& answer) {
+  std::vector<ErrorCode> errors;
+  collect_errors(answer, &errors);
+  return answer.is_object() &&
+         std::ranges::all_of(errors, [](ErrorCode it) { return it == ErrorCode::none; });
+}
+
 // Errors that say: not yet.
 bool is_passing(const json& answer, bool has_one_broker) {
   std::vector<ErrorCode> errors;
@@ -266,21 +273,29 @@ void Player::make_sure_it_waits(const Step& step) {
 
 // ---- settling
 
-void Player::settle_transaction(const Step& step) {
-  const bool can_tell = !known_.offer.versions_of(ApiKey::describe_transactions).is_empty();
-  if (!can_tell || step.actor.empty()) return side_.pass(settling_pause);
-  const json body = {{"transactionalIds", {"~" + step.actor}}};
+void Player::wait_until(const std::function<bool()>& is_settled) {
   const Instant deadline = side_.now() + settling_time_max;
-  while (side_.now() < deadline && !side_.is_interrupted()) {
+  for (Duration pause = settling_pause;
+       !is_settled() && side_.now() < deadline && !side_.is_interrupted(); pause += pause / 4)
+    side_.pass(pause);
+}
+
+void Player::settle_transaction(const Step& step) {
+  if (step.actor.empty()) return;
+  if (known_.offer.versions_of(ApiKey::describe_transactions).is_empty()) {
+    // Repeating a successful EndTxn changes nothing, and is refused until the markers are written.
+    if (step.api == ApiKey::end_txn && is_success(*last_))
+      wait_until([&] { return !is_passing(ask_quietly(step), true); });
+    return;
+  }
+  const json body = {{"transactionalIds", {"~" + step.actor}}};
+  wait_until([&] {
     const json answer = ask_quietly({ApiKey::describe_transactions, 0, body.dump(), ""});
     const json states =
         answer.is_object() ? answer.value("transactionStates", json::array()) : json::array();
-    const bool is_deciding =
-        !states.empty() &&
-        states.front().value("transactionState", std::string()).starts_with("Prepar");
-    if (!is_deciding) return;
-    side_.pass(settling_pause);
-  }
+    return states.empty() ||
+           !states.front().value("transactionState", std::string()).starts_with("Prepar");
+  });
 }
 
 bool Player::has_leaders(const std::string& topic, std::size_t partition_count) {
@@ -300,11 +315,7 @@ bool Player::has_leaders(const std::string& topic, std::size_t partition_count) 
       partitions.push_back({{"partitionIndex", partition["partitionIndex"]}, {"timestamp", -1}});
   const json offsets = {{"replicaId", -1},
                         {"topics", {{{"name", topic}, {"partitions", partitions}}}}};
-  const json ends = ask_quietly({ApiKey::list_offsets, 5, offsets.dump(), ""});
-  std::vector<ErrorCode> errors;
-  collect_errors(ends, &errors);
-  return ends.is_object() &&
-         std::ranges::all_of(errors, [](ErrorCode it) { return it == ErrorCode::none; });
+  return is_success(ask_quietly({ApiKey::list_offsets, 5, offsets.dump(), ""}));
 }
 
 // The controller answers before every broker knows.
@@ -312,7 +323,6 @@ void Player::settle_topics(const Step& step) {
   const json body = json::parse(step.body);
   const char* answers = step.api == ApiKey::create_topics ? "topics" : "results";
   if (body.value("validateOnly", false) || last_ == nullptr || !last_->is_object()) return;
-  const Instant deadline = side_.now() + settling_time_max;
   for (const json& topic : body.value("topics", json::array())) {
     const std::string name = topic.value("name", std::string());
     const int said = topic.value("numPartitions", topic.value("count", -1));
@@ -321,11 +331,25 @@ void Player::settle_topics(const Step& step) {
     for (const json& answer : last_->value(answers, json::array())) {
       const bool is_done = answer.value("errorCode", -1) == 0 && name.starts_with("~") &&
                            answer.value("name", std::string()) == bindings_.real(name.substr(1));
-      while (is_done && !has_leaders(name, count) && side_.now() < deadline &&
-             !side_.is_interrupted())
-        side_.pass(settling_pause);
+      if (is_done) wait_until([&] { return has_leaders(name, count); });
     }
   }
+}
+
+// Brokers apply metadata changes in order, so one that has a newer topic has the step's change too.
+void Player::settle_metadata(const Step& step) {
+  if (json::parse(step.body).value("validateOnly", false)) return;
+  if (!side_.is_simulated() && is_success(*last_)) {
+    const std::string name = "~barrier-" + std::to_string(to_timestamp(side_.now()));
+    const json topic = {{"name", name},
+                        {"numPartitions", -1},
+                        {"replicationFactor", -1},
+                        {"assignments", {{{"partitionIndex", 0}, {"brokerIds", {"$broker"}}}}}};
+    const json body = {{"topics", json::array({topic})}, {"timeoutMs", 10000}};
+    if (is_success(ask_quietly({ApiKey::create_topics, 2, body.dump(), ""})))
+      wait_until([&] { return has_leaders(name, 1); });
+  }
+  side_.pass(milliseconds(50));
 }
 
 void Player::settle(const Step& step) {
@@ -341,7 +365,7 @@ void Player::settle(const Step& step) {
     case ApiKey::incremental_alter_configs:
     case ApiKey::create_acls:
     case ApiKey::delete_acls:
-      return side_.pass(milliseconds(50));
+      return settle_metadata(step);
     case ApiKey::consumer_group_heartbeat:
       return side_.pass(milliseconds(20));
     default:

@@ -54,6 +54,8 @@ class Player {
   client::Task<SharedBytes> exchange(const Step& step, std::string request, Frame body);
   // One request of our own, outside of the program. Discarded when there is no answer.
   nlohmann::json ask_quietly(Step step);
+  void wait_until(const std::function<bool()>& is_settled);
+  void settle_metadata(const Step& step);
   void settle_transaction(const Step& step);
   void settle_topics(const Step& step);
   bool has_leaders(const std::string& topic, std::size_t partition_count);
