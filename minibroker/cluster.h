@@ -94,6 +94,8 @@ class Cluster {
   std::optional<Instant> next_deadline() const;
   // Handles everything that is due up to `now`, in order of time.
   void advance_to(Instant now);
+  // Skips follower fetches that would find nothing. The caller must send nothing before `until`.
+  void skip_idle_replication(Instant until);
   std::vector<Event> take_events();
 
   // ---- disks; nothing happens without them

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "minibroker/behaviours.h"
+
 namespace fencepost::minibroker {
 
 namespace {
@@ -10,9 +12,9 @@ namespace {
 using protocol::ApiKey;
 using protocol::Versions;
 
-// The columns of the tables below, oldest first; each stands for the last patch of its line.
-constexpr std::array<std::string_view, 8> releases{"2.8", "3.5", "3.9", "4.0",
-                                                   "4.1", "4.2", "4.3", "4.4"};
+// The columns of the tables below.
+constexpr std::array<std::string_view, newest_release + 1> releases{
+    "2.8", "3.5", "3.6", "3.7", "3.8", "3.9", "4.0", "4.1", "4.2", "4.3", "4.4"};
 
 // clang-format off
 
@@ -24,93 +26,89 @@ struct ApiRow {
 };
 
 constexpr std::array api_rows{
-    //                                              2.8 3.5 3.9 4.0 4.1 4.2 4.3 4.4
-    ApiRow{ApiKey::produce,                        { 9,  9, 11, 12, 13, 13, 13, 13}},
-    ApiRow{ApiKey::fetch,                          {12, 15, 17, 17, 18, 18, 18, 18}},
-    ApiRow{ApiKey::list_offsets,                   { 6,  8,  9, 10, 10, 11, 11, 11}},
-    ApiRow{ApiKey::metadata,                       {11, 12, 12, 13, 13, 13, 13, 13}},
-    ApiRow{ApiKey::offset_commit,                  { 8,  8,  9,  9,  9, 10, 10, 10}},
-    ApiRow{ApiKey::offset_fetch,                   { 7,  8,  9,  9,  9, 10, 10, 10}},
-    ApiRow{ApiKey::find_coordinator,               { 3,  4,  6,  6,  6,  6,  6,  6}},
-    ApiRow{ApiKey::join_group,                     { 7,  9,  9,  9,  9,  9,  9,  9}},
-    ApiRow{ApiKey::heartbeat,                      { 4,  4,  4,  4,  4,  4,  4,  4}},
-    ApiRow{ApiKey::leave_group,                    { 4,  5,  5,  5,  5,  5,  5,  5}},
-    ApiRow{ApiKey::sync_group,                     { 5,  5,  5,  5,  5,  5,  5,  5}},
-    ApiRow{ApiKey::describe_groups,                { 5,  5,  5,  6,  6,  6,  6,  6}},
-    ApiRow{ApiKey::list_groups,                    { 4,  4,  5,  5,  5,  5,  5,  5}},
-    ApiRow{ApiKey::sasl_handshake,                 { 1,  1,  1,  1,  1,  1,  1,  1}},
-    ApiRow{ApiKey::api_versions,                   { 3,  3,  4,  4,  4,  4,  4,  5}},
-    ApiRow{ApiKey::create_topics,                  { 7,  7,  7,  7,  7,  7,  7,  7}},
-    ApiRow{ApiKey::delete_topics,                  { 6,  6,  6,  6,  6,  6,  6,  6}},
-    ApiRow{ApiKey::delete_records,                 { 2,  2,  2,  2,  2,  2,  2,  2}},
-    ApiRow{ApiKey::init_producer_id,               { 4,  4,  5,  5,  5,  5,  5,  5}},
-    ApiRow{ApiKey::offset_for_leader_epoch,        { 4,  4,  4,  4,  4,  4,  4,  4}},
-    ApiRow{ApiKey::add_partitions_to_txn,          { 3,  3,  5,  5,  5,  5,  5,  5}},
-    ApiRow{ApiKey::add_offsets_to_txn,             { 3,  3,  4,  4,  4,  4,  4,  4}},
-    ApiRow{ApiKey::end_txn,                        { 3,  3,  4,  5,  5,  5,  5,  5}},
-    ApiRow{ApiKey::write_txn_markers,              { 1,  1,  1,  1,  1,  2,  2,  2}},
-    ApiRow{ApiKey::txn_offset_commit,              { 3,  3,  4,  5,  5,  5,  5,  6}},
-    ApiRow{ApiKey::describe_acls,                  { 2,  3,  3,  3,  3,  3,  3,  3}},
-    ApiRow{ApiKey::create_acls,                    { 2,  3,  3,  3,  3,  3,  3,  3}},
-    ApiRow{ApiKey::delete_acls,                    { 2,  3,  3,  3,  3,  3,  3,  3}},
-    ApiRow{ApiKey::describe_configs,               { 4,  4,  4,  4,  4,  4,  4,  4}},
-    ApiRow{ApiKey::alter_configs,                  { 2,  2,  2,  2,  2,  2,  2,  2}},
-    ApiRow{ApiKey::alter_replica_log_dirs,         { 2,  2,  2,  2,  2,  2,  2,  2}},
-    ApiRow{ApiKey::describe_log_dirs,              { 2,  4,  4,  4,  4,  4,  5,  5}},
-    ApiRow{ApiKey::sasl_authenticate,              { 2,  2,  2,  2,  2,  2,  2,  2}},
-    ApiRow{ApiKey::create_partitions,              { 3,  3,  3,  3,  3,  3,  3,  3}},
-    ApiRow{ApiKey::delete_groups,                  { 2,  2,  2,  2,  2,  2,  2,  3}},
-    ApiRow{ApiKey::elect_leaders,                  { 2,  2,  2,  2,  2,  2,  2,  2}},
-    ApiRow{ApiKey::incremental_alter_configs,      { 1,  1,  1,  1,  1,  1,  1,  1}},
-    ApiRow{ApiKey::alter_partition_reassignments,  { 0,  0,  0,  0,  1,  1,  1,  1}},
-    ApiRow{ApiKey::list_partition_reassignments,   { 0,  0,  0,  0,  0,  0,  0,  0}},
-    ApiRow{ApiKey::offset_delete,                  { 0,  0,  0,  0,  0,  0,  0,  0}},
-    ApiRow{ApiKey::describe_client_quotas,         { 1,  1,  1,  1,  1,  1,  1,  1}},
-    ApiRow{ApiKey::alter_client_quotas,            { 1,  1,  1,  1,  1,  1,  1,  1}},
-    ApiRow{ApiKey::describe_user_scram_credentials,{ 0,  0,  0,  0,  0,  0,  0,  0}},
-    ApiRow{ApiKey::alter_user_scram_credentials,   { 0,  0,  0,  0,  0,  0,  0,  0}},
-    ApiRow{ApiKey::describe_quorum,                { 0,  1,  2,  2,  2,  2,  2,  2}},
-    ApiRow{ApiKey::update_features,                { 0,  1,  1,  2,  2,  2,  2,  2}},
-    ApiRow{ApiKey::describe_cluster,               { 0,  0,  1,  2,  2,  2,  2,  2}},
-    ApiRow{ApiKey::describe_producers,             { 0,  0,  0,  0,  0,  0,  0,  0}},
-    ApiRow{ApiKey::describe_transactions,          {-1,  0,  0,  0,  0,  0,  0,  0}},
-    ApiRow{ApiKey::list_transactions,              {-1,  0,  1,  1,  2,  2,  2,  2}},
-    ApiRow{ApiKey::consumer_group_heartbeat,       {-1, -1,  0,  1,  1,  1,  1,  1}},
-    ApiRow{ApiKey::consumer_group_describe,        {-1, -1,  0,  1,  1,  1,  1,  1}},
-    ApiRow{ApiKey::list_config_resources,          {-1, -1,  0,  0,  1,  1,  1,  1}},
-    ApiRow{ApiKey::describe_topic_partitions,      {-1, -1,  0,  0,  0,  0,  0,  0}},
+    //                                              2.8 3.5 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3 4.4
+    ApiRow{ApiKey::produce,                        { 9,  9,  9, 10, 11, 11, 12, 13, 13, 13, 13}},
+    ApiRow{ApiKey::fetch,                          {12, 15, 15, 16, 16, 17, 17, 18, 18, 18, 18}},
+    ApiRow{ApiKey::list_offsets,                   { 6,  8,  8,  8,  8,  9, 10, 10, 11, 11, 11}},
+    ApiRow{ApiKey::metadata,                       {11, 12, 12, 12, 12, 12, 13, 13, 13, 13, 13}},
+    ApiRow{ApiKey::offset_commit,                  { 8,  8,  8,  9,  9,  9,  9,  9, 10, 10, 10}},
+    ApiRow{ApiKey::offset_fetch,                   { 7,  8,  8,  9,  9,  9,  9,  9, 10, 10, 10}},
+    ApiRow{ApiKey::find_coordinator,               { 3,  4,  4,  4,  5,  6,  6,  6,  6,  6,  6}},
+    ApiRow{ApiKey::join_group,                     { 7,  9,  9,  9,  9,  9,  9,  9,  9,  9,  9}},
+    ApiRow{ApiKey::heartbeat,                      { 4,  4,  4,  4,  4,  4,  4,  4,  4,  4,  4}},
+    ApiRow{ApiKey::leave_group,                    { 4,  5,  5,  5,  5,  5,  5,  5,  5,  5,  5}},
+    ApiRow{ApiKey::sync_group,                     { 5,  5,  5,  5,  5,  5,  5,  5,  5,  5,  5}},
+    ApiRow{ApiKey::describe_groups,                { 5,  5,  5,  5,  5,  5,  6,  6,  6,  6,  6}},
+    ApiRow{ApiKey::list_groups,                    { 4,  4,  4,  4,  5,  5,  5,  5,  5,  5,  5}},
+    ApiRow{ApiKey::sasl_handshake,                 { 1,  1,  1,  1,  1,  1,  1,  1,  1,  1,  1}},
+    ApiRow{ApiKey::api_versions,                   { 3,  3,  3,  3,  3,  4,  4,  4,  4,  4,  5}},
+    ApiRow{ApiKey::create_topics,                  { 7,  7,  7,  7,  7,  7,  7,  7,  7,  7,  7}},
+    ApiRow{ApiKey::delete_topics,                  { 6,  6,  6,  6,  6,  6,  6,  6,  6,  6,  6}},
+    ApiRow{ApiKey::delete_records,                 { 2,  2,  2,  2,  2,  2,  2,  2,  2,  2,  2}},
+    ApiRow{ApiKey::init_producer_id,               { 4,  4,  4,  4,  5,  5,  5,  5,  5,  5,  5}},
+    ApiRow{ApiKey::offset_for_leader_epoch,        { 4,  4,  4,  4,  4,  4,  4,  4,  4,  4,  4}},
+    ApiRow{ApiKey::add_partitions_to_txn,          { 3,  3,  4,  4,  5,  5,  5,  5,  5,  5,  5}},
+    ApiRow{ApiKey::add_offsets_to_txn,             { 3,  3,  3,  3,  4,  4,  4,  4,  4,  4,  4}},
+    ApiRow{ApiKey::end_txn,                        { 3,  3,  3,  3,  4,  4,  5,  5,  5,  5,  5}},
+    ApiRow{ApiKey::write_txn_markers,              { 1,  1,  1,  1,  1,  1,  1,  1,  2,  2,  2}},
+    ApiRow{ApiKey::txn_offset_commit,              { 3,  3,  3,  3,  4,  4,  5,  5,  5,  5,  6}},
+    ApiRow{ApiKey::describe_acls,                  { 2,  3,  3,  3,  3,  3,  3,  3,  3,  3,  3}},
+    ApiRow{ApiKey::create_acls,                    { 2,  3,  3,  3,  3,  3,  3,  3,  3,  3,  3}},
+    ApiRow{ApiKey::delete_acls,                    { 2,  3,  3,  3,  3,  3,  3,  3,  3,  3,  3}},
+    ApiRow{ApiKey::describe_configs,               { 4,  4,  4,  4,  4,  4,  4,  4,  4,  4,  4}},
+    ApiRow{ApiKey::alter_configs,                  { 2,  2,  2,  2,  2,  2,  2,  2,  2,  2,  2}},
+    ApiRow{ApiKey::alter_replica_log_dirs,         { 2,  2,  2,  2,  2,  2,  2,  2,  2,  2,  2}},
+    ApiRow{ApiKey::describe_log_dirs,              { 2,  4,  4,  4,  4,  4,  4,  4,  4,  5,  5}},
+    ApiRow{ApiKey::sasl_authenticate,              { 2,  2,  2,  2,  2,  2,  2,  2,  2,  2,  2}},
+    ApiRow{ApiKey::create_partitions,              { 3,  3,  3,  3,  3,  3,  3,  3,  3,  3,  3}},
+    ApiRow{ApiKey::delete_groups,                  { 2,  2,  2,  2,  2,  2,  2,  2,  2,  2,  3}},
+    ApiRow{ApiKey::elect_leaders,                  { 2,  2,  2,  2,  2,  2,  2,  2,  2,  2,  2}},
+    ApiRow{ApiKey::incremental_alter_configs,      { 1,  1,  1,  1,  1,  1,  1,  1,  1,  1,  1}},
+    ApiRow{ApiKey::alter_partition_reassignments,  { 0,  0,  0,  0,  0,  0,  0,  1,  1,  1,  1}},
+    ApiRow{ApiKey::list_partition_reassignments,   { 0,  0,  0,  0,  0,  0,  0,  0,  0,  0,  0}},
+    ApiRow{ApiKey::offset_delete,                  { 0,  0,  0,  0,  0,  0,  0,  0,  0,  0,  0}},
+    ApiRow{ApiKey::describe_client_quotas,         { 1,  1,  1,  1,  1,  1,  1,  1,  1,  1,  1}},
+    ApiRow{ApiKey::alter_client_quotas,            { 1,  1,  1,  1,  1,  1,  1,  1,  1,  1,  1}},
+    ApiRow{ApiKey::describe_user_scram_credentials,{ 0,  0,  0,  0,  0,  0,  0,  0,  0,  0,  0}},
+    ApiRow{ApiKey::alter_user_scram_credentials,   { 0,  0,  0,  0,  0,  0,  0,  0,  0,  0,  0}},
+    ApiRow{ApiKey::describe_quorum,                { 0,  1,  1,  1,  1,  2,  2,  2,  2,  2,  2}},
+    ApiRow{ApiKey::update_features,                { 0,  1,  1,  1,  1,  1,  2,  2,  2,  2,  2}},
+    ApiRow{ApiKey::describe_cluster,               { 0,  0,  0,  1,  1,  1,  2,  2,  2,  2,  2}},
+    ApiRow{ApiKey::describe_producers,             { 0,  0,  0,  0,  0,  0,  0,  0,  0,  0,  0}},
+    ApiRow{ApiKey::describe_transactions,          {-1,  0,  0,  0,  0,  0,  0,  0,  0,  0,  0}},
+    ApiRow{ApiKey::list_transactions,              {-1,  0,  0,  0,  1,  1,  1,  2,  2,  2,  2}},
+    ApiRow{ApiKey::consumer_group_heartbeat,       {-1, -1, -1,  0,  0,  0,  1,  1,  1,  1,  1}},
+    ApiRow{ApiKey::consumer_group_describe,        {-1, -1, -1, -1,  0,  0,  1,  1,  1,  1,  1}},
+    ApiRow{ApiKey::list_config_resources,          {-1, -1, -1,  0,  0,  0,  0,  1,  1,  1,  1}},
+    ApiRow{ApiKey::describe_topic_partitions,      {-1, -1, -1, -1,  0,  0,  0,  0,  0,  0,  0}},
 };
 
 struct BehaviourRow {
   bool Era::*behaviour;
-  std::array<bool, releases.size()> holds;
+  std::size_t first_release;
 };
 
-constexpr bool no = false, yes = true;
-
 constexpr std::array behaviour_rows{
-    //                                                    2.8  3.5  3.9  4.0  4.1  4.2  4.3  4.4
-    BehaviourRow{&Era::verifies_partitions,                {no,  no, yes, yes, yes, yes, yes, yes}},
-    BehaviourRow{&Era::verifies_offset_commits,            {no,  no, yes, yes, yes, yes, yes, yes}},
-    BehaviourRow{&Era::has_transaction_version,            {no,  no,  no, yes, yes, yes, yes, yes}},
-    BehaviourRow{&Era::looks_at_pending_before_identity,   {no,  no,  no, yes, yes, yes, yes, yes}},
-    BehaviourRow{&Era::looks_at_epoch_before_guard,        {no,  no, yes, yes, yes, yes, yes, yes}},
-    BehaviourRow{&Era::looks_at_epoch_before_verification, {no,  no,  no,  no, yes, yes, yes, yes}},
-    BehaviourRow{&Era::holds_back_before_marker,           {no,  no,  no, yes, yes, yes, yes, yes}},
-    BehaviourRow{&Era::fences_with_one_bump,               {no,  no, yes, yes, yes, yes, yes, yes}},
-    BehaviourRow{&Era::forgets_start_when_empty,           {no,  no,  no,  no, yes, yes, yes, yes}},
-    BehaviourRow{&Era::demands_newer_marker_epoch,         {no,  no,  no,  no,  no, yes, yes, yes}},
-    BehaviourRow{&Era::takes_markers_from_operators,       {no,  no, yes, yes, yes, yes, yes, yes}},
-    BehaviourRow{&Era::stable_offset_is_of_batch,          {no,  no,  no, yes, yes, yes, yes, yes}},
-    BehaviourRow{&Era::merges_listed_offsets,              {no,  no,  no, yes, yes, yes, yes, yes}},
-    BehaviourRow{&Era::holds_high_watermark_below_min_in_sync,
-                                                           {no,  no, yes, yes, yes, yes, yes, yes}},
-    BehaviourRow{&Era::has_producer_id_expiration,         {no, yes, yes, yes, yes, yes, yes, yes}},
-    BehaviourRow{&Era::repeats_unclean_elections,          {no,  no, yes, yes, yes, yes, yes, yes}},
-    BehaviourRow{&Era::knows_assignment_epochs,            {no,  no,  no,  no,  no,  no, yes, yes}},
-    BehaviourRow{&Era::paces_assignments,                  {no,  no,  no,  no,  no,  no, yes, yes}},
-    BehaviourRow{&Era::has_new_group_coordinator,          {no,  no,  no, yes, yes, yes, yes, yes}},
-    BehaviourRow{&Era::configures_groups,                  {no,  no,  no, yes, yes, yes, yes, yes}},
+    BehaviourRow{&Era::verifies_partitions,                     release_3_6},
+    BehaviourRow{&Era::verifies_offset_commits,                 release_3_7},
+    BehaviourRow{&Era::has_transaction_version,                 release_4_0},
+    BehaviourRow{&Era::looks_at_pending_before_identity,        release_4_0},
+    BehaviourRow{&Era::looks_at_epoch_before_guard,             release_3_9},
+    BehaviourRow{&Era::looks_at_epoch_before_verification,      release_4_1},
+    BehaviourRow{&Era::holds_back_before_marker,                release_4_0},
+    BehaviourRow{&Era::fences_with_one_bump,                    release_3_9},
+    BehaviourRow{&Era::forgets_start_when_empty,                release_4_1},
+    BehaviourRow{&Era::demands_newer_marker_epoch,              release_4_2},
+    BehaviourRow{&Era::takes_markers_from_operators,            release_3_8},
+    BehaviourRow{&Era::stable_offset_is_of_batch,               release_4_0},
+    BehaviourRow{&Era::merges_listed_offsets,                   release_4_0},
+    BehaviourRow{&Era::holds_high_watermark_below_min_in_sync,  release_3_7},
+    BehaviourRow{&Era::has_producer_id_expiration,              release_3_5},
+    BehaviourRow{&Era::repeats_unclean_elections,               release_3_9},
+    BehaviourRow{&Era::knows_assignment_epochs,                 release_4_3},
+    BehaviourRow{&Era::paces_assignments,                       release_4_3},
+    BehaviourRow{&Era::has_new_group_coordinator,               release_4_0},
+    BehaviourRow{&Era::configures_groups,                       release_4_0},
 };
 
 struct FeatureRow {
@@ -122,21 +120,20 @@ struct FeatureRow {
   std::size_t first_with_it = 0;
 };
 
-constexpr std::size_t release_4_1 = 4;
 // kraft.version stays 0 while the controllers' quorum is a fixed list.
 constexpr std::size_t no_release = releases.size();
 
 constexpr std::array feature_rows{
     FeatureRow{"eligible.leader.replicas.version", &Era::eligible_leader_replicas_version,
-               {0, 0, 0, 0, 0, 0, 0, 0}, {0, 0, 0, 1, 1, 1, 1, 1}, release_4_1},
+               {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0}, {0, 0, 0, 0, 0, 0, 1, 1, 1, 1, 1}, release_4_1},
     FeatureRow{"group.version", &Era::group_version,
-               {0, 0, 0, 0, 0, 0, 0, 0}, {0, 0, 0, 1, 1, 1, 1, 1}},
+               {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0}, {0, 0, 0, 0, 0, 0, 1, 1, 1, 1, 1}},
     FeatureRow{"kraft.version", &Era::kraft_version,
-               {0, 0, 0, 0, 0, 0, 0, 0}, {0, 0, 1, 1, 1, 1, 1, 1}, no_release},
+               {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0}, {0, 0, 0, 0, 0, 1, 1, 1, 1, 1, 1}, no_release},
     FeatureRow{"metadata.version", &Era::metadata_version,
-               {0, 1, 1, 7, 7, 7, 7, 7}, {0, 11, 21, 25, 27, 29, 30, 33}},
+               {0, 1, 1, 1, 1, 1, 7, 7, 7, 7, 7}, {0, 11, 14, 19, 20, 21, 25, 27, 29, 30, 33}},
     FeatureRow{"transaction.version", &Era::transaction_version,
-               {0, 0, 0, 0, 0, 0, 0, 0}, {0, 0, 0, 2, 2, 2, 2, 2}},
+               {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0}, {0, 0, 0, 0, 0, 0, 2, 2, 2, 2, 2}},
 };
 
 // clang-format on
@@ -145,7 +142,7 @@ Era era_of_column(std::size_t column) {
   Era era;
   era.name = releases[column];
   era.release_column = column;
-  for (const BehaviourRow& row : behaviour_rows) era.*row.behaviour = row.holds[column];
+  for (const BehaviourRow& row : behaviour_rows) era.*row.behaviour = column >= row.first_release;
   for (const FeatureRow& row : feature_rows)
     era.*row.level = column >= row.first_with_it ? row.level_max[column] : std::int16_t{0};
   return era;
@@ -160,6 +157,17 @@ Versions Era::versions_of(ApiKey key) const {
     return protocol::no_versions;
   const Versions known = protocol::find_api(key)->versions();
   return {known.first, std::min(known.last, row->last[release_column])};
+}
+
+Versions Era::versions_of(ApiKey key, bool with_unstable) const {
+  Versions versions = versions_of(key);
+  if (with_unstable && key == ApiKey::init_producer_id && has(behaviour::has_two_phase_commit))
+    versions.last = 6;
+  return versions;
+}
+
+bool Era::has(const Behaviour& it) const {
+  return it.holds_in(release_column);
 }
 
 std::vector<Feature> Era::features() const {
@@ -201,6 +209,10 @@ std::vector<Era> eras() {
 }
 
 std::optional<Era> find_era(std::string_view name) {
+  const std::size_t dot = name.rfind('.');
+  const bool has_patch = std::ranges::count(name, '.') == 2 && dot + 1 < name.size() &&
+                         name.find_first_not_of("0123456789", dot + 1) == std::string_view::npos;
+  if (has_patch) name = name.substr(0, dot);
   for (Era& era : eras())
     if (era.name == name) return era;
   return std::nullopt;

@@ -1,5 +1,5 @@
 // Eras: what brokers of a Kafka release offer and how they behave. Each behaviour is named once, in
-// the tables of era.cc; code asks an Era and never compares release numbers.
+// behaviours.h or in the tables of era.cc; code asks an Era and never compares release numbers.
 #pragma once
 
 #include <cstdint>
@@ -21,9 +21,11 @@ struct Feature {
   std::int16_t level = 0;  // 0: not finalized
 };
 
+struct Behaviour;
+
 struct Era {
-  std::string name;                // "4.4"
-  std::size_t release_column = 7;  // of the tables in era.cc
+  std::string name;                 // "4.4"
+  std::size_t release_column = 10;  // of the tables in era.cc
 
   // ---- the finalized levels of features
 
@@ -91,9 +93,12 @@ struct Era {
   // No release has it: a mistake to look at.
   Defect defect = Defect::none;
   bool has(Defect it) const { return defect == it; }
+  bool has(const Behaviour& it) const;
 
   // The versions that brokers of this era answer; empty when they do not know the API.
   protocol::Versions versions_of(protocol::ApiKey key) const;
+  // `with_unstable` is unstable.api.versions.enable, which adds InitProducerId v6 from 4.1 on.
+  protocol::Versions versions_of(protocol::ApiKey key, bool with_unstable) const;
   // The features that brokers of this era know, by name, with the levels set here.
   std::vector<Feature> features() const;
   // False, and nothing is set, when the era does not have that feature or level.
@@ -107,6 +112,7 @@ Era era_3_9();
 Era era_4_4();
 // All eras that can be asked for by name, oldest first.
 std::vector<Era> eras();
+// By "4.1" or "4.1.0". All patch releases of a line share one era, named "4.1".
 std::optional<Era> find_era(std::string_view name);
 
 }  // namespace fencepost::minibroker

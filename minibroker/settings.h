@@ -111,6 +111,10 @@ struct ClusterSettings {
   int max_connections_per_ip = 2147483647;
   // Bytes of all requests that have arrived in part; above it no further one is read. -1: no limit.
   std::int64_t queued_max_request_bytes = -1;
+
+  // Two-phase commit (KIP-939) needs both.
+  bool transaction_two_phase_commit_enable = false;
+  bool unstable_api_versions_enable = false;
 };
 
 }  // namespace fencepost::minibroker

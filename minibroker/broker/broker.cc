@@ -13,6 +13,7 @@ transaction::TransactionSettings transaction_settings(const ClusterSettings& set
   out.max_timeout = settings.transaction_max_timeout;
   out.abort_sweep_interval = settings.transaction_abort_timed_out_transaction_cleanup_interval;
   out.first_producer_epoch = static_cast<std::int16_t>(settings.first_producer_epoch);
+  out.allows_two_phase_commit = settings.transaction_two_phase_commit_enable;
   out.expiration = settings.transactional_id_expiration;
   out.expiration_sweep_interval = settings.transaction_remove_expired_transaction_cleanup_interval;
   out.request_timeout = settings.request_timeout;

@@ -58,6 +58,7 @@ class Broker {
   void lose_peer(Turn& turn, int broker_id);
   std::optional<Instant> next_deadline() const;
   void advance(Turn& turn);
+  Instant* request_deadline(std::int32_t correlation_id);  // null once the request is given up
 
   // ---- crashes (broker_lifecycle.cc)
 
@@ -239,7 +240,6 @@ class Broker {
   std::map<TopicPartition, Instant> fetch_backoffs_;  // not fetched again before
 
   std::map<TopicPartition, Load> loads_;
-
   std::vector<BrokerAnswer> answers_;
   std::vector<BrokerRequest> requests_;
 

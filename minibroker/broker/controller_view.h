@@ -79,6 +79,13 @@ class ControllerView {
   ControllerAnswer reorder_replicas(const TopicPartition& partition, std::vector<int> replicas) {
     return ask([&] { return controller_.reorder_replicas(partition, std::move(replicas)); });
   }
+  ControllerAnswer reassign(const TopicPartition& partition, const std::vector<int>& target,
+                            bool may_change_factor) {
+    return ask([&] { return controller_.reassign(partition, target, may_change_factor); });
+  }
+  ControllerAnswer cancel_reassignment(const TopicPartition& partition) {
+    return ask([&] { return controller_.cancel_reassignment(partition); });
+  }
   ControllerAnswer elect(const TopicPartition& partition, Election kind) {
     return ask([&] { return ControllerAnswer{controller_.elect(partition, kind, -1), ""}; });
   }

@@ -54,8 +54,11 @@ std::vector<RoleChange> Replicas::apply(const MetadataImage& image, Instant now)
   std::erase_if(replicas_, [&](const auto& entry) {
     const auto& [partition, replica] = entry;
     const TopicImage* topic = image.find_topic(partition.topic);
-    if (topic != nullptr && topic->id == replica.topic_id) return false;
-    fail_waits(partition, ErrorCode::unknown_topic_or_partition);
+    const PartitionImage* told = image.find_partition(partition);
+    const bool exists = told != nullptr && topic->id == replica.topic_id;
+    if (exists && std::ranges::count(told->replicas, broker_id_) > 0) return false;
+    fail_waits(partition,
+               exists ? ErrorCode::not_leader_or_follower : ErrorCode::unknown_topic_or_partition);
     if (replica.leader_id == broker_id_) changes.push_back({partition, false, 0});
     changed_.insert(partition);
     configured_.erase(partition);
@@ -87,7 +90,12 @@ void Replicas::follow(const TopicPartition& partition, Replica& replica,
   const bool is_in_sync_changed = replica.in_sync_replicas != image.in_sync_replicas;
   replica.in_sync_replicas = image.in_sync_replicas;
   if (replica.leader_epoch == image.leader_epoch) {
-    if (!is_leader || !is_in_sync_changed) return;
+    if (!is_leader) return;
+    // A reassignment adds replicas without a new leader epoch.
+    for (int id : image.replicas)
+      if (id != broker_id_ && !replica.followers.contains(id))
+        replica.followers[id].caught_up = now;
+    if (!is_in_sync_changed) return;
     move_high_watermark(partition, replica);
     watch(partition, replica);
     return;

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "minibroker/era.h"
+#include "minibroker/releases.h"
 
 namespace fencepost::minibroker {
 
@@ -28,12 +29,6 @@ enum class ConfigType : std::int8_t {
 
 // Whether a key can be changed while brokers run: never, for one broker only, or for all as well.
 enum class ConfigUpdate { never, broker, cluster };
-
-// Columns of the tables in era.cc.
-constexpr std::size_t release_3_9 = 2;
-constexpr std::size_t release_4_0 = 3;
-constexpr std::size_t release_4_4 = 7;
-constexpr std::size_t newest_release = release_4_4;
 
 struct ConfigKey {
   std::string_view name;

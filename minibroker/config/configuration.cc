@@ -103,8 +103,10 @@ constexpr ConfigurationKey keys[] = {
     {"transaction.state.log.num.partitions", &S::transaction_state_log_num_partitions, 1, int_max},
     {"transaction.state.log.replication.factor", &S::transaction_state_log_replication_factor, 1, 32767},
     {"transaction.state.log.segment.bytes", &S::transaction_state_log_segment_bytes, 1, int_max},
+    {"transaction.two.phase.commit.enable", &S::transaction_two_phase_commit_enable},
     {"transactional.id.expiration.ms", &S::transactional_id_expiration, 1, int_max},
     {"unclean.leader.election.enable", &S::unclean_leader_election_enable},
+    {"unstable.api.versions.enable", &S::unstable_api_versions_enable},
 };
 // clang-format on
 

@@ -56,10 +56,11 @@ std::int64_t integer_of(const TopicImage& topic, const ClusterSettings& settings
   return coarse_value(name, settings).value_or(otherwise);
 }
 
-// What the release has when nothing is set.
+// What the release has when nothing is set; no limit if it lacks the key.
 std::int64_t default_of(const Era& era, std::string_view name) {
   const ConfigKey* key = find_config_key(topic_config_keys(), name, era);
-  return key == nullptr ? 0 : parse_number<std::int64_t>(key->default_value).value_or(0);
+  if (key == nullptr) return std::numeric_limits<std::int64_t>::max();
+  return parse_number<std::int64_t>(key->default_value).value_or(0);
 }
 
 // A limit in milliseconds; Kafka's largest number stands for none.
@@ -181,6 +182,7 @@ LogSettings log_settings(const TopicImage& topic, const ClusterSettings& setting
   out.holds_back_before_marker = settings.era.holds_back_before_marker;
   out.demands_newer_marker_epoch = settings.era.demands_newer_marker_epoch;
   out.stable_offset_is_of_batch = settings.era.stable_offset_is_of_batch;
+  out.release_column = settings.era.release_column;
   out.defect = settings.era.defect;
   return out;
 }

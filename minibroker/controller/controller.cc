@@ -279,7 +279,7 @@ ControllerAnswer Controller::reorder_replicas(const TopicPartition& partition,
       image_.topics.at(partition.topic).partitions[static_cast<std::size_t>(partition.partition)];
   if (!std::ranges::is_permutation(image.replicas, replicas))
     return {ErrorCode::invalid_replica_assignment,
-            "This cluster does not move replicas between brokers."};
+            "The new order has to name the partition's current replicas."};
   image.replicas = std::move(replicas);
   changed();
   return {};

@@ -5,6 +5,7 @@
 //   topics, replicas, producer ids            controller.cc
 //   sessions, fencing, elections, in sync     controller_elections.cc
 //   configuration, features, users, ACLs      controller_configuration.cc
+//   moving replicas between brokers           controller_reassignments.cc
 #pragma once
 
 #include <cstdint>
@@ -72,6 +73,14 @@ class Controller {
       quota::MutationQuota& quota);
   // Puts the replicas of a partition that exists in another order; other replicas are refused.
   ControllerAnswer reorder_replicas(const TopicPartition& partition, std::vector<int> replicas);
+  // Starts moving a partition that exists to the `target` brokers (KIP-455). The old replicas are
+  // dropped once the new ones are in sync. Errors: INVALID_REPLICA_ASSIGNMENT, and
+  // INVALID_REPLICATION_FACTOR unless `may_change_factor`.
+  ControllerAnswer reassign(const TopicPartition& partition, const std::vector<int>& target,
+                            bool may_change_factor);
+  // Drops the replicas that were being added. Errors: NO_REASSIGNMENT_IN_PROGRESS, and
+  // INVALID_REPLICA_ASSIGNMENT if that needs an unclean election and the topic forbids it.
+  ControllerAnswer cancel_reassignment(const TopicPartition& partition);
   // Creates __consumer_offsets or __transaction_state; there is none yet.
   ControllerAnswer create_internal_topic(const std::string& name);
 
@@ -169,6 +178,11 @@ class Controller {
   void forget_eligible_leaders(ConfigResource type, const std::string& name);
   void change_settings();
   void restore_security(const MetadataImage& surviving);
+
+  // controller_reassignments.cc
+  void complete_reassignment(const TopicImage& topic, PartitionImage& partition);
+  void end_reassignment(const TopicImage& topic, PartitionImage& partition,
+                        std::vector<int> replicas, std::vector<int> in_sync_replicas);
 
   // controller_elections.cc
   bool is_alive(int broker_id) const;

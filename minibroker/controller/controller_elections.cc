@@ -244,6 +244,7 @@ ErrorCode Controller::alter_in_sync_replicas(const TopicPartition& partition, in
     if (!is_alive(id)) return ErrorCode::ineligible_replica;
   if (image.in_sync_replicas == in_sync_replicas) return ErrorCode::none;
   set_in_sync_replicas(topic, image, std::move(in_sync_replicas));
+  complete_reassignment(topic, image);
   changed();
   return ErrorCode::none;
 }

@@ -115,6 +115,9 @@ void MetadataImage::add_to(Digest& digest) const {
       for (int replica : partition.in_sync_replicas) digest.add(replica);
       for (int replica : partition.eligible_leader_replicas) digest.add(-replica);
       digest.add(partition.last_known_leader);
+      for (int replica : partition.replicas) digest.add(replica);
+      for (int replica : partition.adding_replicas) digest.add(replica);
+      for (int replica : partition.removing_replicas) digest.add(-replica);
     }
   }
 }

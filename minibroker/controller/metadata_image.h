@@ -45,6 +45,11 @@ struct PartitionImage {
   // last of a partition that nobody leads; -1: somebody does.
   std::vector<int> eligible_leader_replicas = {};
   int last_known_leader = -1;
+  // During a reassignment (KIP-455); `replicas` includes both.
+  std::vector<int> adding_replicas = {};
+  std::vector<int> removing_replicas = {};
+
+  bool is_reassigning() const { return !adding_replicas.empty() || !removing_replicas.empty(); }
   bool operator==(const PartitionImage&) const = default;
 };
 

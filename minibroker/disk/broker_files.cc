@@ -271,7 +271,9 @@ void BrokerFiles::write(Replicas& replicas) {
     const Replica* replica = replicas.find(partition);
     const auto kept = kept_.find(partition);
     if (kept == kept_.end()) continue;
-    if (replica != nullptr && replica->topic_id == kept->second.topic_id) {
+    // A replica that was moved away and back since the last write has a new, empty log.
+    if (replica != nullptr && replica->topic_id == kept->second.topic_id &&
+        replica->log.follows_changes()) {
       note_moves(partition, replica->log);
       continue;
     }

@@ -216,6 +216,8 @@ void Changes::add_partition(const TopicImage& topic, std::size_t index) {
   record.topic_id = topic.id;
   record.replicas = image.replicas;
   record.isr = image.in_sync_replicas;
+  record.adding_replicas = image.adding_replicas;
+  record.removing_replicas = image.removing_replicas;
   record.leader = image.leader_id;
   record.leader_epoch = image.leader_epoch;
   record.partition_epoch = 0;
@@ -243,6 +245,10 @@ void Changes::add_partition_change(const TopicImage& topic, std::size_t index,
     record.replicas = after.replicas;
     record.directories = directories_of(after.replicas);
   }
+  if (after.adding_replicas != before.adding_replicas)
+    record.adding_replicas = after.adding_replicas;
+  if (after.removing_replicas != before.removing_replicas)
+    record.removing_replicas = after.removing_replicas;
   if (after.eligible_leader_replicas != before.eligible_leader_replicas)
     record.eligible_leader_replicas = after.eligible_leader_replicas;
   if (after.last_known_leader != before.last_known_leader)

@@ -65,6 +65,8 @@ Result<void> MetadataReplay::take_over(const PartitionRecord& record) {
   image.leader_epoch = record.leader_epoch;
   image.replicas = record.replicas;
   image.in_sync_replicas = record.isr;
+  image.adding_replicas = record.adding_replicas;
+  image.removing_replicas = record.removing_replicas;
   if (record.eligible_leader_replicas)
     image.eligible_leader_replicas = *record.eligible_leader_replicas;
   if (record.last_known_elr) image.last_known_leader = last_leader_of(*record.last_known_elr);
@@ -94,6 +96,8 @@ Result<void> MetadataReplay::take_over(const PartitionChangeRecord& record) {
     image.eligible_leader_replicas = *record.eligible_leader_replicas;
   if (record.last_known_elr) image.last_known_leader = last_leader_of(*record.last_known_elr);
   if (record.replicas) image.replicas = *record.replicas;
+  if (record.adding_replicas) image.adding_replicas = *record.adding_replicas;
+  if (record.removing_replicas) image.removing_replicas = *record.removing_replicas;
   if (record.leader != PartitionChangeRecord::same_leader) {
     image.leader_id = record.leader;
     ++image.leader_epoch;

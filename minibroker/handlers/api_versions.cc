@@ -14,8 +14,9 @@ namespace {
 // compression by it (KAFKA-18659).
 constexpr std::int16_t advertised_produce_version_min = 0;
 
-ApiVersionsResponse::ApiVersion version_of(const Api& api, const Era& era) {
-  const Versions versions = era.versions_of(api.key);
+ApiVersionsResponse::ApiVersion version_of(const Api& api, const Broker& broker) {
+  const Versions versions =
+      broker.era().versions_of(api.key, broker.settings().unstable_api_versions_enable);
   ApiVersionsResponse::ApiVersion out;
   out.api_key = static_cast<std::int16_t>(api.key);
   out.min_version = api.key == ApiKey::produce ? advertised_produce_version_min
@@ -63,7 +64,7 @@ void api_versions(Broker& broker, Turn& turn, const RequestContext& context,
   ApiVersionsResponse response;
   for (const Api& api : apis())
     if (is_served(api.key) && !era.versions_of(api.key).is_empty())
-      response.api_keys.push_back(version_of(api, era));
+      response.api_keys.push_back(version_of(api, broker));
   for (const Feature& feature : era.features()) {
     const std::string name(feature.name);
     if (feature.level_min > 0 || can_read_level_zero(context.api_version))
@@ -84,7 +85,7 @@ void refuse_api_versions(Broker& broker, const RequestContext& context, ErrorCod
   ApiVersionsResponse response;
   response.error_code = error;
   if (error == ErrorCode::unsupported_version)
-    response.api_keys.push_back(version_of(*find_api(ApiKey::api_versions), broker.era()));
+    response.api_keys.push_back(version_of(*find_api(ApiKey::api_versions), broker));
   broker.reply(context, response);
 }
 

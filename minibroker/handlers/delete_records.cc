@@ -5,6 +5,7 @@
 
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/handlers.h"
+#include "minibroker/handlers/partition_checks.h"
 #include "minibroker/handlers/partition_map.h"
 
 namespace fencepost::minibroker::handlers {
@@ -32,7 +33,7 @@ ErrorCode delete_before(Broker& broker, const Turn& turn, const TopicPartition& 
     return ErrorCode::unknown_topic_or_partition;
   if (is_internal_topic(partition.topic)) return ErrorCode::invalid_topic_exception;
   ErrorCode error = ErrorCode::none;
-  Replica* replica = broker.replicas().leader(partition, error);
+  Replica* replica = find_leader(broker, turn, partition, -1, error);
   if (replica == nullptr) return error;
   if (!replica->log.settings().cleanup.deletes) return ErrorCode::policy_violation;
   if (offset == up_to_high_watermark) offset = replica->log.high_watermark();
@@ -47,7 +48,7 @@ bool is_done(Broker& broker, const Turn& turn, DeletionOperation& operation) {
   std::erase_if(operation.tasks, [&](const DeletionOperation::Task& task) {
     auto& answer = operation.response.topics[task.slot.first].partitions[task.slot.second];
     ErrorCode error = ErrorCode::none;
-    const Replica* replica = broker.replicas().leader(task.partition, error);
+    const Replica* replica = find_leader(broker, turn, task.partition, -1, error);
     answer.low_watermark = replica == nullptr ? -1 : low_watermark(turn, *replica);
     if (replica != nullptr && answer.low_watermark < task.offset) return false;
     answer.error_code = error;

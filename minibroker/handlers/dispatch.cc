@@ -77,7 +77,9 @@ void dispatch(Broker& broker, Turn& turn, std::int64_t connection,
   if (authenticate(broker, turn, context, frame)) return;
   const auto row = std::ranges::find(rows, context.api_key, &Row::key);
   if (prefix.failed() || row == rows.end()) return broker.close(context);
-  if (!broker.era().versions_of(context.api_key).contains(context.api_version)) {
+  const protocol::Versions offered =
+      broker.era().versions_of(context.api_key, broker.settings().unstable_api_versions_enable);
+  if (!offered.contains(context.api_version)) {
     if (context.api_key != ApiKey::api_versions) return broker.close(context);
     context.api_version = 0;
     return refuse_api_versions(broker, context, ErrorCode::unsupported_version);

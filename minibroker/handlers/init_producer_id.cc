@@ -10,10 +10,14 @@ namespace {
 // An idempotent producer needs the right to write to some topic.
 protocol::ErrorCode check_authorization(const Turn& turn, const RequestContext& context,
                                         const protocol::InitProducerIdRequest& request) {
-  if (request.transactional_id)
-    return allows_transactional_id(turn, context, Operation::write, *request.transactional_id)
+  if (request.transactional_id) {
+    const auto may = [&](Operation operation) {
+      return allows_transactional_id(turn, context, operation, *request.transactional_id);
+    };
+    return may(Operation::write) && (!request.enable2_pc || may(Operation::two_phase_commit))
                ? protocol::ErrorCode::none
                : protocol::ErrorCode::transactional_id_authorization_failed;
+  }
   const bool is_allowed = allows_cluster(turn, context, Operation::idempotent_write) ||
                           turn.controller.authorizer().allows_on_some(
                               *context.identity, Operation::write, ResourceType::topic);

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <set>
 
+#include "minibroker/behaviours.h"
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/described_partition.h"
 #include "minibroker/handlers/handlers.h"
@@ -43,24 +44,24 @@ ListedTopic refuse_missing(const std::string& name) {
 }
 
 // A topic that is not there, or not yet: `may_create` says whether asking for it creates it.
-// Whatever the controller has against that, clients are told to ask again: Kafka does not wait for
-// its answer.
+// Kafka does not wait for the controller, so the request that creates a topic never describes it.
 ListedTopic missing(Broker& broker, Turn& turn, const RequestContext& context,
                     const std::string& name, bool may_create) {
   if (topic_name_problem(name)) return refuse(name, {}, ErrorCode::invalid_topic_exception);
   if (!may_create) return refuse_missing(name);
   if (is_internal_topic(name)) {
-    const TopicImage* internal = turn.controller.internal_topic(name);
-    if (internal == nullptr) return refuse_missing(name);
-    return describe(turn.controller, *internal);
+    (void)turn.controller.internal_topic(name);
+  } else {
+    const ClusterSettings& settings = broker.settings();
+    quota::MutationQuota quota = mutation_quota(turn, context, 0);
+    (void)turn.controller.create_topic(
+        {name, settings.num_partitions, settings.default_replication_factor, {}, {}}, false,
+        nullptr, quota);
   }
-  const ClusterSettings& settings = broker.settings();
-  quota::MutationQuota quota = mutation_quota(turn, context, 0);
-  const ControllerAnswer answer = turn.controller.create_topic(
-      {name, settings.num_partitions, settings.default_replication_factor, {}, {}}, false, nullptr,
-      quota);
-  if (answer.error != ErrorCode::none) return refuse_missing(name);
-  return describe(turn.controller, *turn.controller.find_topic(name));
+  ListedTopic out = refuse_missing(name);
+  if (broker.era().has(behaviour::uses_zookeeper) && turn.controller.find_topic(name) != nullptr)
+    out.error_code = ErrorCode::leader_not_available;
+  return out;
 }
 
 using RequestTopic = MetadataRequest::MetadataRequestTopic;

@@ -4,6 +4,7 @@
 
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/handlers.h"
+#include "minibroker/handlers/partition_checks.h"
 #include "minibroker/handlers/partition_map.h"
 #include "minibroker/handlers/throttling.h"
 #include "minibroker/handlers/verification.h"
@@ -173,7 +174,7 @@ void append(Broker& broker, Turn& turn, OperationId id, ProduceOperation& operat
   ErrorCode error = ErrorCode::none;
   if (is_internal_topic(task.partition.topic) && operation.request.client_id != admin_client_id)
     return refuse_task(operation, task, ErrorCode::invalid_topic_exception);
-  Replica* replica = broker.replicas().leader(task.partition, error);
+  Replica* replica = find_leader(broker, turn, task.partition, -1, error);
   if (replica == nullptr) return refuse_task(operation, task, error);
   PartitionAnswer& answer = answer_at(operation, task.slot);
   if (operation.acks == -1) error = Replicas::check_in_sync(*replica);
@@ -230,7 +231,7 @@ ErrorCode begin_verification(Broker& broker, Turn& turn, const ProduceOperation&
   if (!is_of_transaction(batch)) return ErrorCode::none;
   const RecordBatchHeader& header = batch->header();
   ErrorCode error = ErrorCode::none;
-  Replica* replica = broker.replicas().leader(task.partition, error);
+  Replica* replica = find_leader(broker, turn, task.partition, -1, error);
   if (replica == nullptr) return error;
   const bool adds = adds_partitions(operation.request);
   error = check_epoch_before_verification(broker.era(), replica->log, header.producer_id,

@@ -1,6 +1,6 @@
-// AlterPartitionReassignments and ListPartitionReassignments: replicas can be put in another order;
-// moving them to other brokers is refused, so none is ever under way.
-#include <algorithm>
+// AlterPartitionReassignments and ListPartitionReassignments (KIP-455). The controller moves the
+// replicas: controller/controller_reassignments.cc.
+#include <numeric>
 
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/handlers.h"
@@ -12,7 +12,8 @@ using namespace protocol;
 namespace {
 
 ControllerAnswer reassign(Turn& turn, const TopicPartition& partition,
-                          const std::optional<std::vector<std::int32_t>>& replicas) {
+                          const std::optional<std::vector<std::int32_t>>& replicas,
+                          bool may_change_factor) {
   const TopicImage* topic = turn.controller.find_topic(partition.topic);
   if (topic == nullptr)
     return {ErrorCode::unknown_topic_or_partition,
@@ -21,8 +22,22 @@ ControllerAnswer reassign(Turn& turn, const TopicPartition& partition,
     return {ErrorCode::unknown_topic_or_partition, "Unable to find partition " + partition.topic +
                                                        ":" + std::to_string(partition.partition) +
                                                        "."};
-  if (!replicas) return {ErrorCode::no_reassignment_in_progress, ""};
-  return turn.controller.reorder_replicas(partition, *replicas);
+  if (!replicas) return turn.controller.cancel_reassignment(partition);
+  return turn.controller.reassign(partition, *replicas, may_change_factor);
+}
+
+void list_ongoing(const Turn& turn, const std::string& topic,
+                  const std::vector<std::int32_t>& indexes,
+                  ListPartitionReassignmentsResponse& response) {
+  ListPartitionReassignmentsResponse::OngoingTopicReassignment ongoing;
+  ongoing.name = topic;
+  for (const std::int32_t index : indexes) {
+    const PartitionImage* image = turn.controller.find_partition({topic, index});
+    if (image != nullptr && image->is_reassigning())
+      ongoing.partitions.push_back(
+          {index, image->replicas, image->adding_replicas, image->removing_replicas, {}});
+  }
+  if (!ongoing.partitions.empty()) response.topics.push_back(std::move(ongoing));
 }
 
 }  // namespace
@@ -43,7 +58,8 @@ void alter_partition_reassignments(Broker& broker, Turn& turn, const RequestCont
     answered.name = topic.name;
     for (const auto& partition : topic.partitions) {
       const ControllerAnswer answer =
-          is_allowed ? reassign(turn, {topic.name, partition.partition_index}, partition.replicas)
+          is_allowed ? reassign(turn, {topic.name, partition.partition_index}, partition.replicas,
+                                request.allow_replication_factor_change)
                      : ControllerAnswer{response.error_code, cluster_denied_message};
       auto& result = answered.partitions.emplace_back();
       result.partition_index = partition.partition_index;
@@ -54,12 +70,24 @@ void alter_partition_reassignments(Broker& broker, Turn& turn, const RequestCont
 }
 
 void list_partition_reassignments(Broker& broker, Turn& turn, const RequestContext& context,
-                                  const ListPartitionReassignmentsRequest&) {
+                                  const ListPartitionReassignmentsRequest& request) {
+  turn.controller.catch_up();
   ListPartitionReassignmentsResponse response;
   response.error_message = std::nullopt;
   if (!allows_cluster(turn, context, Operation::describe)) {
     response.error_code = ErrorCode::cluster_authorization_failed;
     response.error_message = cluster_denied_message;
+  } else if (!turn.controller.can_reach()) {
+    response.error_code = ErrorCode::request_timed_out;
+  } else if (request.topics) {
+    for (const auto& topic : *request.topics)
+      list_ongoing(turn, topic.name, topic.partition_indexes, response);
+  } else {
+    for (const auto& [name, topic] : turn.controller.topics()) {
+      std::vector<std::int32_t> indexes(topic.partitions.size());
+      std::iota(indexes.begin(), indexes.end(), 0);
+      list_ongoing(turn, name, indexes, response);
+    }
   }
   broker.reply(context, response);
 }

@@ -21,6 +21,7 @@
 #include "minibroker/log/segments.h"
 #include "minibroker/log/transaction_index.h"
 #include "minibroker/log/verification.h"
+#include "minibroker/releases.h"
 #include "protocol/base/bytes.h"
 #include "protocol/base/digest.h"
 #include "protocol/base/time.h"
@@ -41,6 +42,7 @@ struct LogSettings {
   bool demands_newer_marker_epoch = true;
   bool stable_offset_is_of_batch = true;
   Defect defect = Defect::none;
+  std::size_t release_column = newest_release;
   bool operator==(const LogSettings&) const = default;
 };
 
@@ -189,6 +191,7 @@ class PartitionLog {
 
   // Notes from now on what take_changes() is to tell.
   void follow_changes() { changes_.emplace(); }
+  bool follows_changes() const { return changes_.has_value(); }
   const LogChanges& changes() const;
   LogChanges take_changes();
   const TransactionIndex& transactions() const { return state_.transactions; }

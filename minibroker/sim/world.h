@@ -40,6 +40,7 @@ class World {
   // Handles what is due first, up to `now`; false when nothing is.
   bool step(Instant now);
   void advance_to(Instant now);
+  void skip_idle_replication(Instant until);  // world_idle.cc
   Instant now() const { return now_; }
   std::vector<Event> take_events() { return std::exchange(events_, {}); }
 

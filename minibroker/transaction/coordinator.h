@@ -48,7 +48,11 @@ struct TransactionSettings {
   Duration marker_retry_backoff = milliseconds(100);
   Duration request_timeout = std::chrono::seconds(30);  // of writing tombstones
   std::int16_t first_producer_epoch = 0;                // of a new transactional.id
+  bool allows_two_phase_commit = false;
 };
+
+// Marks a two-phase transaction (KIP-939), in memory and in the log; the abort sweep skips it.
+constexpr Duration two_phase_timeout = milliseconds(2147483647);
 
 class TransactionCoordinator {
  public:

@@ -1,6 +1,6 @@
 // InitProducerId: a new producer id, the next epoch of a known one, or the takeover of an open
 // transaction; and the blocks of producer ids that the controller hands out.
-// Source: KIP-98, KIP-360, KIP-588, KIP-890.
+// Source: KIP-98, KIP-360, KIP-588, KIP-890, KIP-939.
 #include "minibroker/transaction/coordinator.h"
 
 namespace fencepost::minibroker::transaction {
@@ -13,6 +13,10 @@ bool may_own(const TransactionValues& values, const protocol::InitProducerIdRequ
   return values.producer_epoch == -1 || request.producer_id == values.producer_id ||
          (request.producer_id == values.previous_producer_id &&
           is_epoch_exhausted(request.producer_epoch));
+}
+
+Duration timeout_of(const protocol::InitProducerIdRequest& request) {
+  return request.enable2_pc ? two_phase_timeout : milliseconds(request.transaction_timeout_ms);
 }
 
 }  // namespace
@@ -30,8 +34,11 @@ void TransactionCoordinator::init_producer_id(const RequestContext& context,
   }
   const std::string& transactional_id = *request.transactional_id;
   if (transactional_id.empty()) return answer(waiter, ErrorCode::invalid_request);
-  if (request.transaction_timeout_ms <= 0 ||
-      milliseconds(request.transaction_timeout_ms) > settings_.max_timeout)
+  if (request.enable2_pc && !settings_.allows_two_phase_commit)
+    return answer(waiter, ErrorCode::transactional_id_authorization_failed);
+  if (request.keep_prepared_txn) return answer(waiter, ErrorCode::unsupported_version);
+  const Duration timeout = timeout_of(request);
+  if (!request.enable2_pc && (timeout <= Duration() || timeout > settings_.max_timeout))
     return answer(waiter, ErrorCode::invalid_transaction_timeout);
 
   Found found = find(transactional_id);
@@ -42,7 +49,7 @@ void TransactionCoordinator::init_producer_id(const RequestContext& context,
     TransactionValues values;
     values.producer_id = *producer_id;
     values.producer_epoch = static_cast<std::int16_t>(settings_.first_producer_epoch - 1);
-    values.timeout = milliseconds(request.transaction_timeout_ms);
+    values.timeout = timeout;
     values.last_update = Instant(milliseconds(to_timestamp(now)));
     partitions_[found.partition].transactions.emplace(transactional_id,
                                                       TransactionMetadata(std::move(values)));
@@ -57,7 +64,7 @@ void TransactionCoordinator::renew_producer(const std::string& transactional_id,
                                             const Waiter& waiter, Instant now) {
   TransactionMetadata& metadata = *found.metadata;
   const TransactionValues& values = metadata.values();
-  Duration timeout = milliseconds(request.transaction_timeout_ms);
+  Duration timeout = timeout_of(request);
   bool names_producer = request.producer_id != -1;
   if (metadata.pending()) return answer(waiter, ErrorCode::concurrent_transactions);
   if (names_producer && !may_own(values, request))

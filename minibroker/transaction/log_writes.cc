@@ -1,6 +1,7 @@
 // Log writes: a step is prepared, written to __transaction_state, and takes effect when it is
 // replicated. When the write fails the step is undone, so that the id is not busy for ever
 // (KAFKA-5351); only Complete* is tried again until it succeeds.
+#include "minibroker/behaviours.h"
 #include "minibroker/broker/internal_topics.h"
 #include "minibroker/broker/log_errors.h"
 #include "minibroker/transaction/coordinator.h"
@@ -151,7 +152,9 @@ void TransactionCoordinator::on_forgotten(const PendingWrite& write, ErrorCode e
 void TransactionCoordinator::note_status(const std::string& transactional_id,
                                          const TransactionMetadata& metadata) {
   const TransactionValues& values = metadata.values();
-  if (values.status == TransactionStatus::ongoing)
+  const bool is_two_phase =
+      values.timeout == two_phase_timeout && era_.has(behaviour::has_two_phase_commit);
+  if (values.status == TransactionStatus::ongoing && !is_two_phase)
     ongoing_.insert_or_assign(transactional_id, timed_out_at(values));
   else
     ongoing_.erase(transactional_id);

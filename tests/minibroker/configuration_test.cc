@@ -110,9 +110,12 @@ TEST_CASE("Every key that takes effect is one of Kafka's, with Kafka's default",
   for (const ConfigurationKey& key : configuration_keys()) {
     INFO(key.name);
     // Internal, or of the authorizer: they can be set, and DescribeConfigs does not list them.
-    constexpr std::array<std::string_view, 5> unlisted{
-        "allow.everyone.if.no.acl.found", "group.consumer.regex.refresh.interval.ms",
-        "log.initial.task.delay.ms", "producer.id.expiration.check.interval.ms", "super.users"};
+    constexpr std::array<std::string_view, 6> unlisted{"allow.everyone.if.no.acl.found",
+                                                       "group.consumer.regex.refresh.interval.ms",
+                                                       "log.initial.task.delay.ms",
+                                                       "producer.id.expiration.check.interval.ms",
+                                                       "super.users",
+                                                       "unstable.api.versions.enable"};
     if (std::ranges::find(unlisted, key.name) != unlisted.end()) continue;
     // Kafka's is GSSAPI, which there is not here.
     if (key.name == "sasl.enabled.mechanisms") continue;

@@ -13,9 +13,17 @@ TEST_CASE("Every era is found by its name, and no other", "[minibroker][era]") {
     names.push_back(era.name);
     CHECK(find_era(era.name) == era);
   }
-  CHECK(names == std::vector<std::string>{"2.8", "3.5", "3.9", "4.0", "4.1", "4.2", "4.3", "4.4"});
+  CHECK(names == std::vector<std::string>{"2.8", "3.5", "3.6", "3.7", "3.8", "3.9", "4.0", "4.1",
+                                          "4.2", "4.3", "4.4"});
   CHECK_FALSE(find_era("4").has_value());
   CHECK_FALSE(find_era("").has_value());
+}
+
+TEST_CASE("A patch release selects the era of its line", "[minibroker][era]") {
+  CHECK(find_era("4.1.0").value().name == "4.1");
+  CHECK(find_era("3.7.12").value().name == "3.7");
+  for (const char* name : {"4.1.", "4.1.x", "4.1.0.0", "4.10", "4..1", "3.4.1", "4.1.-1"})
+    CHECK_FALSE(find_era(name).has_value());
 }
 
 TEST_CASE("An era without anything said is the newest", "[minibroker][era]") {

@@ -43,11 +43,10 @@ Result<void> apply_first_epoch(minibroker::ClusterSettings& settings, const std:
 
 // All that there are: the one with the nearest name need not behave like the one that was meant.
 Result<minibroker::Era> era_named(const std::string& release) {
+  if (const std::optional<minibroker::Era> era = minibroker::find_era(release)) return *era;
   std::string names;
-  for (const minibroker::Era& era : minibroker::eras()) {
-    if (era.name == release) return era;
+  for (const minibroker::Era& era : minibroker::eras())
     names += (names.empty() ? "" : ", ") + era.name;
-  }
   return invalid_argument("no brokers of version '" + release + "'; there are " + names);
 }
 
