@@ -43,6 +43,7 @@ wire_dependencies = [protocol, dependency('fmt'), dependency('nlohmann_json')]
 wire_lib = static_library('wire', wire_sources, dependencies: wire_dependencies)
 wire = declare_dependency(link_with: wire_lib, dependencies: wire_dependencies)
 
+subdir('kafka')
 subdir('page')
 subdir('labs')
 
@@ -72,6 +73,8 @@ tools_sources = files(
   'bench/experiments.cc',
   'commands/explore.cc',
   'commands/conform.cc',
+  'commands/conform_failures.cc',
+  'commands/topic_cleaner.cc',
   'commands/explore_table.cc',
   'main.cc',
   'commands/probe.cc',
@@ -99,4 +102,4 @@ tools_sources = files(
   'torture/simulated.cc',
   'commands/labs.cc',
 )
-tools_dependencies = [client, fencing_example, torture_parts, minibroker_server, conform, labs, page, scenario, tables, wire, dependency('fmt'), dependency('CLI11')]
+tools_dependencies = [client, fencing_example, torture_parts, minibroker_server, conform, labs, page, real_kafka, scenario, tables, wire, dependency('fmt'), dependency('CLI11')]

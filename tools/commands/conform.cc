@@ -13,6 +13,7 @@
 #include "protocol/base/terminal_text.h"
 #include "tools/commands/cluster_command.h"
 #include "tools/commands/complain.h"
+#include "tools/commands/conform_failures.h"
 #include "tools/commands/exit_code.h"
 #include "tools/commands/scenario_files.h"
 #include "tools/commands/table.h"
@@ -38,6 +39,7 @@ struct ConformOptions {
   conform::MatchOptions match;
   std::string replay_file;
   std::string output_file;
+  std::string kafka_folder;
   bool is_json = false;
 };
 
@@ -272,7 +274,21 @@ void add_conform(CLI::App& app, int& exit_code) {
   conform->add_option("--out", options->output_file,
                       "Write the shortest differing program to this file");
   conform->add_flag("--json", options->is_json, "Print one JSON object per API, and a summary");
-  conform->callback([options, &exit_code] { exit_code = run(*options); });
+  conform
+      ->add_option("--kafka", options->kafka_folder,
+                   "Run programs with broker failures (default: 5) on throw-away clusters from "
+                   "this Kafka distribution or folder of jars")
+      ->excludes("--bootstrap", "--against", "--feature", "--config", "--steps", "--command-config",
+                 "-X", "--proxy", "--timeout");
+  conform->callback([options, conform, &exit_code] {
+    const ConformOptions& it = *options;
+    std::optional<int> programs;
+    if (conform->count("--programs") > 0) programs = it.match.programs;
+    exit_code = conform->count("--kafka") == 0
+                    ? run(it)
+                    : conform_failures({it.kafka_folder, it.as_version, it.match.seed, programs,
+                                        it.replay_file, it.output_file, it.is_json});
+  });
 }
 
 }  // namespace fencepost::tools

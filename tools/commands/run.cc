@@ -14,10 +14,13 @@
 #include "tools/commands/cluster_command.h"
 #include "tools/commands/exit_code.h"
 #include "tools/commands/scenario_files.h"
+#include "tools/commands/topic_cleaner.h"
+#include "tools/kafka/cluster_pool.h"
 #include "tools/page/page.h"
 #include "tools/scenario/engine.h"
 #include "tools/scenario/parse/schema.h"
 #include "tools/scenario/parse/settings.h"
+#include "tools/scenario/parse/values.h"
 
 namespace fencepost::tools {
 
@@ -29,16 +32,19 @@ struct RunCommand {
   std::optional<std::uint64_t> seed;
   std::string as_version;
   std::string html;
+  std::vector<std::string> kafka_folders;
+  std::string wait_max;
+  bool cleans = false;
   bool is_quiet = false;
   bool is_json = false;
   bool shows_schema = false;
 };
 
-// Wall-clock time makes the names of a run on a real cluster its own.
+// The time and the process id make the names of a run on a real cluster its own.
 std::string new_run_name() {
   const auto now = std::chrono::system_clock::now().time_since_epoch();
-  return fmt::format("fencepost-{:x}",
-                     std::chrono::duration_cast<std::chrono::milliseconds>(now).count());
+  return fmt::format("fencepost-{:x}-{:x}",
+                     std::chrono::duration_cast<std::chrono::milliseconds>(now).count(), getpid());
 }
 
 bool names_real_cluster(const ClusterOptions& cluster) {
@@ -58,31 +64,44 @@ std::string replay_arguments(const ClusterOptions& cluster) {
   return text;
 }
 
-int run(const RunCommand& command) {
+Result<scenario::RunOptions> run_options(const RunCommand& command) {
   scenario::RunOptions options;
   options.seed = command.seed;
   if (!command.as_version.empty()) {
-    if (const auto era = scenario::era_named(command.as_version); !era)
-      return refuse("fencepost run: " + era.error().text);
+    if (const auto era = scenario::era_named(command.as_version); !era) return era.error();
     options.as_version = command.as_version;
   }
-  const bool is_real = names_real_cluster(command.cluster);
-  if (is_real) {
+  if (names_real_cluster(command.cluster)) {
+    if (!command.kafka_folders.empty())
+      return invalid_argument(
+          "--kafka starts its own cluster; leave out --bootstrap and the client options");
     Result<ClusterAccess> access = cluster_access(command.cluster);
-    if (!access) return report_error("run", access.error());
+    if (!access) return access.error();
     if (options.as_version)
-      return refuse("fencepost run: a real cluster is what it is; leave out --as-version");
+      return invalid_argument("a real cluster is what it is; leave out --as-version");
     options.bootstrap = std::move(access->bootstrap);
     options.bootstrap_text = std::move(access->bootstrap_text);
     options.transport = std::move(access->transport);
     options.connection = std::move(access->connection);
-    options.client_arguments = replay_arguments(command.cluster);
+    options.client_arguments =
+        replay_arguments(command.cluster) + (command.cleans ? " --clean" : "");
     options.run_name = new_run_name();
+  } else if (command.cleans) {
+    return invalid_argument("--clean needs --bootstrap; other runs leave no topics behind");
   }
-  const auto scenarios = read_scenarios(command.files, [is_real](const scenario::Scenario& it) {
-    return is_real ? scenario::refusals(it) : std::vector<scenario::Mistake>{};
-  });
-  if (!scenarios) return exit_wrong_input;
+  for (const std::string& folder : command.kafka_folders)
+    options.client_arguments += " --kafka " + shell_quoted(folder);
+  if (!command.wait_max.empty()) {
+    const Result<Duration> wait_max = scenario::parse_duration(command.wait_max);
+    if (!wait_max) return invalid_argument("--max-wait: " + wait_max.error().text);
+    options.wait_max = *wait_max;
+    options.client_arguments += " --max-wait " + shell_quoted(command.wait_max);
+  }
+  return options;
+}
+
+int run_and_report(const RunCommand& command, const std::vector<scenario::Scenario>& scenarios,
+                   scenario::RunOptions options) {
   std::ofstream html;
   if (!command.html.empty()) html.open(command.html, std::ios::binary | std::ios::trunc);
   const std::string no_html = "fencepost run: " + command.html + " cannot be written";
@@ -98,9 +117,9 @@ int run(const RunCommand& command) {
                      : scenario::Report::Write());
   bool is_reachable = true;
   const std::string run_name = options.run_name;
-  for (std::size_t i = 0; i < scenarios->size(); ++i) {
+  for (std::size_t i = 0; i < scenarios.size(); ++i) {
     options.run_name = fmt::format("{}-{}", run_name, i + 1);
-    is_reachable = scenario::run_scenario((*scenarios)[i], options, report) && is_reachable;
+    is_reachable = scenario::run_scenario(scenarios[i], options, report) && is_reachable;
   }
   const bool ok = report.summary();
   if (html.is_open()) {
@@ -112,7 +131,31 @@ int run(const RunCommand& command) {
     }
   }
   if (!is_reachable) return exit_unreachable;
+  if (ok && report.confirmed_variants() == 0)
+    return refuse("fencepost run: every variant was skipped");
   return ok ? exit_held : exit_not_held;
+}
+
+int run(const RunCommand& command) {
+  Result<scenario::RunOptions> options = run_options(command);
+  if (!options) return report_error("run", options.error());
+  const auto scenarios =
+      read_scenarios(command.files, [](const auto&) { return std::vector<scenario::Mistake>(); });
+  if (!scenarios) return exit_wrong_input;
+  // Real runs are slow, and a signal may end them.
+  if (!command.kafka_folders.empty() || !options->bootstrap.empty())
+    std::setvbuf(stdout, nullptr, _IOLBF, 0);
+  if (!command.kafka_folders.empty()) {
+    const auto pool = kafka::ClusterPool::make(command.kafka_folders, options->as_version);
+    if (!pool) return report_error("run", pool.error());
+    options->source = pool->get();
+    return run_and_report(command, *scenarios, *options);
+  }
+  if (!command.cleans) return run_and_report(command, *scenarios, *options);
+  const TopicCleaner cleaner(command.cluster, options->run_name + "-");
+  options->while_waiting = [&cleaner] { cleaner.exit_if_interrupted(); };
+  const int exit_code = run_and_report(command, *scenarios, *options);
+  return cleaner.clean() || exit_code != exit_held ? exit_code : exit_not_held;
 }
 
 }  // namespace
@@ -125,6 +168,16 @@ void add_run(CLI::App& app, int& exit_code) {
   command->cluster.add_to(*run_app);
   run_app->get_option("--bootstrap")
       ->description("Run against this cluster, HOST:PORT[,HOST:PORT], not the simulated one");
+  run_app->add_flag("--clean", command->cleans,
+                    "With --bootstrap, delete the run's topics at the end");
+  run_app
+      ->add_option("--kafka", command->kafka_folders,
+                   "Run on a throw-away real cluster from this Kafka distribution or folder of "
+                   "jars; repeat for more releases")
+      ->type_name("DIR")
+      ->allow_extra_args(false);
+  run_app->add_option("--max-wait", command->wait_max,
+                      "On a real cluster, skip variants with a longer clock.advance (default: 2m)");
   run_app->add_option("--seed", command->seed, "Override the seed of each file")
       ->check(CLI::NonNegativeNumber);
   run_app->add_option("--as-version", command->as_version,

@@ -15,7 +15,8 @@ std::optional<std::string> simulation_only(const Scenario& scenario, const Varia
   if (const auto& defect = variant.defect ? variant.defect : scenario.defect)
     return "only the simulation can inject the defect " + *defect;
   for (const std::string& name : simulated_setting_names())
-    if (scenario.settings.contains(name) || variant.settings.contains(name))
+    if (!name.starts_with("simulated.feature.") &&
+        (scenario.settings.contains(name) || variant.settings.contains(name)))
       return "only the simulation has the setting " + name;
   return std::nullopt;
 }
@@ -37,6 +38,11 @@ std::optional<std::string> excessive_wait(const Scenario& scenario, const Varian
   return reason;
 }
 
+bool affects_whole_cluster(const Step& step) {
+  return is_cluster_step(*step.verb) || step.verb->name == "update_features" ||
+         (step.verb->name == "alter_configs" && !step.arguments.has("topic"));
+}
+
 std::string describe_simulation(const minibroker::ClusterSettings& settings) {
   std::string brokers = settings.era.name;
   for (const minibroker::DefectInfo& it : minibroker::defects())
@@ -53,7 +59,7 @@ std::vector<Mistake> bootstrap_refusals(const Scenario& scenario, const Variant&
     mistakes.push_back({place, fmt::format("'{}' needs the simulated cluster", what)});
   };
   for (const Step& step : scenario.steps)
-    if (is_cluster_step(*step.verb) && step.runs_in(variant.name)) add(step.place, step.verb->name);
+    if (affects_whole_cluster(step) && step.runs_in(variant.name)) add(step.place, step.verb->name);
   if (variant.as_version || scenario.as_version) add(variant.place, "as_version");
   if (variant.defect || scenario.defect) add(variant.place, "defect");
   if (variant.brokers || scenario.brokers != 1) add(variant.place, "brokers");
