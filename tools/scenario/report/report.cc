@@ -1,13 +1,15 @@
-// Columns are aligned within a step: a reader compares the requests of one step, not of two.
 #include "tools/scenario/report/report.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "minibroker/server/control/state_json.h"
 #include "protocol/base/terminal_text.h"
 #include "protocol/base/text.h"
+#include "tools/scenario/report/step_json.h"
+#include "tools/scenario/report/step_text.h"
 
 namespace fencepost::scenario {
 
@@ -17,7 +19,16 @@ using minibroker::server::Json;
 using minibroker::server::to_text;
 
 constexpr std::string_view indent = "              ";
-constexpr std::size_t request_width_max = 76;
+// The page draws logs from the timeline, so its copy of `changes` can be brief.
+constexpr std::size_t page_log_batches_max = 4;
+
+// Each is explained below the first state line of a variant that contains its sign.
+constexpr std::array<std::pair<std::string_view, std::string_view>, 4> notations{{
+    {"  producer ", "producer 1/0 means producer id 1 in epoch 0"},
+    {"]  LSO ", "each [...] is a batch: its offset, key=value, transaction status, producer id/epoch"},
+    {" HW ", "read_committed reads up to LSO (last stable offset), others up to HW (high watermark)"},
+    {" ISR ", "ISR lists the brokers whose replicas are in sync"},
+}};
 
 std::string seconds(Duration time) {
   const std::int64_t ms = to_milliseconds(time);
@@ -29,62 +40,8 @@ std::string step_title(const Step& step) {
   return actor + std::string(step.verb->name) + (step.source.empty() ? "" : "  " + step.source);
 }
 
-std::string answer_side(const Exchange& it) {
-  if (it.is_held && !it.answered) return "(held)";
-  if (it.is_answer_lost) return it.answer.empty() ? "(no answer)" : it.answer + " (lost)";
-  return it.answer.empty() ? "(no answer)" : it.answer;
-}
-
-// A request that was repeated with the same answer is shown once.
-struct Row {
-  std::string api, request, answer;
-  int times = 1;
-};
-
-std::vector<Row> rows_of(const std::vector<Exchange>& exchanges) {
-  std::vector<Row> rows;
-  for (const Exchange& it : exchanges) {
-    Row row{fmt::format("{} v{}", protocol::to_string(it.key), it.version), it.request,
-            answer_side(it), 1};
-    const bool is_repeat = !rows.empty() && rows.back().api == row.api &&
-                           rows.back().request == row.request && rows.back().answer == row.answer;
-    if (is_repeat)
-      ++rows.back().times;
-    else
-      rows.push_back(std::move(row));
-  }
-  return rows;
-}
-
-std::string expected_text(const Outcome& outcome) {
-  std::string text;
-  for (const std::string& name : outcome.errors) text += (text.empty() ? "" : " or ") + name;
-  if (!outcome.values.is_null()) text += (text.empty() ? "" : " ") + to_string(outcome.values);
-  return text;
-}
-
-Json json_value(const Node& node) {
-  if (node.is_list()) {
-    Json list = Json::array();
-    for (const Node& item : node.items) list.push_back(json_value(item));
-    return list;
-  }
-  if (node.is_map()) {
-    Json map = Json::object();
-    for (const Node::Entry& entry : node.entries) map[entry.key] = json_value(entry.value);
-    return map;
-  }
-  return node.is_null() ? Json(nullptr) : Json(node.text);
-}
-
-Json json_of(const Exchange& it) {
-  return {{"actor", it.actor},
-          {"host", it.host},
-          {"api", std::string(protocol::to_string(it.key))},
-          {"version", it.version},
-          {"request", it.request},
-          {"answer", answer_side(it)},
-          {"error", it.answered ? Json(to_string(it.error)) : Json(nullptr)}};
+std::string labelled(std::string_view label, const std::string& text) {
+  return fmt::format("{}{:<10}{}", indent, label, text);
 }
 
 }  // namespace
@@ -132,9 +89,8 @@ void Report::show_replay() {
   show(Style::bad, fmt::format("{}replay    {}", indent, replay_));
 }
 
-void Report::fail_variant(const std::string& cause) {
-  variant_ok_ = false;
-  if (first_failure_.empty()) first_failure_ = "  " + escape_controls(cause);
+void Report::fail_variant(const std::string& cause, int line_number) {
+  if (!failure_) failure_ = {cause, line_number};
 }
 
 void Report::object(const Json& json) {
@@ -148,7 +104,12 @@ void Report::begin(const Scenario& scenario, const Variant& variant, const std::
   file_ = scenario.file;
   variant_ = variant.name;
   replay_ = std::move(replay);
-  variant_ok_ = true;
+  failure_.reset();
+  has_harm_ = false;
+  explained_.clear();
+  property_lines_.clear();
+  for (const auto* list : {&scenario.always, &scenario.finally})
+    for (const NamedProperty& it : *list) property_lines_.emplace(it.name, it.place.line);
   ++scenario_variants_;
   digest_.add(scenario.title);
   show(Style::title, fmt::format("{}: {}", file_, scenario.title));
@@ -159,8 +120,10 @@ void Report::begin(const Scenario& scenario, const Variant& variant, const std::
     for (std::size_t i = 0; i < scenario.look.size(); ++i)
       line(Style::plain, (i == 0 ? "  look at   " : "            ") + scenario.look[i]);
   }
+  const std::vector<std::string> settings = settings_shown(scenario, variant);
+  if (!variant.premise.empty()) line(Style::plain, "  given     " + variant.premise);
+  if (!settings.empty()) line(Style::plain, "  settings  " + fencepost::join(settings, ", "));
   line(Style::plain, "");
-  cluster_ = {};
   if (record_)
     record_(to_text({{"file", file_},
                      {"title", scenario.title},
@@ -168,92 +131,82 @@ void Report::begin(const Scenario& scenario, const Variant& variant, const std::
                      {"look", scenario.look},
                      {"variant", variant_},
                      {"where", where},
+{"predict_title", scenario.predict_title},
+{"premise", variant.premise},
+{"settings", settings},
                      {"replay", replay_}}));
 }
 
-void Report::exchange_lines(const std::vector<Exchange>& exchanges) {
-  const std::vector<Row> rows = rows_of(exchanges);
-  std::size_t api_width = 0;
-  std::size_t request_width = 0;
-  for (const Row& row : rows) {
-    api_width = std::max(api_width, row.api.size());
-    request_width = std::max(request_width, std::min(row.request.size(), request_width_max));
+void Report::exchange_lines(const StepReport& step) {
+  const bool is_folded = is_wire_folded_ && !step.mismatch;
+  for (const std::string& text : exchange_table(step.exchanges)) {
+    digest_.add(text);
+    if (!is_folded) show(Style::dim, std::string(indent) + text);
   }
-  for (const Row& row : rows)
-    line(Style::dim, fmt::format("{}{:<{}}  {:<{}}  -> {}{}", indent, row.api, api_width,
-                                 row.request, request_width, row.answer,
-                                 row.times > 1 ? fmt::format("  ({} times)", row.times) : ""));
+  if (is_folded && mode_ == ReportMode::text && !step.exchanges.empty())
+    show(Style::dim, labelled("requests", exchange_summary(step.exchanges)));
 }
 
 void Report::outcome_lines(const StepReport& step) {
-  if (step.mismatch) {
-    show(Style::bad,
-         fmt::format("{}NOT AS EXPECTED  at {}:{}", indent, file_, step.step->place.line));
-    line(Style::bad, fmt::format("{}expected  {}", indent, step.mismatch->expected));
-    line(Style::bad, fmt::format("{}actual    {}", indent, step.mismatch->actual));
-    show_replay();
-  } else if (step.expected != nullptr && step.answer) {
-    line(Style::good, fmt::format("{}as expected: {}", indent, expected_text(*step.expected)));
+  if (step.answer) {
+    const bool is_expected = step.expected != nullptr && !step.mismatch;
+    line(Style::plain, labelled("result", result_text(*step.answer) + (is_expected ? "  (as expected)" : "")));
+  }
+  if (!step.remark.empty()) line(Style::plain, std::string(indent) + step.remark);
+  if (const std::string harm = harm_text(step, variant_); !harm.empty()) {
+    has_harm_ = true;
+    line(Style::bad, labelled("HARM", harm));
+  }
+  if (!step.mismatch) return;
+  show(Style::bad, fmt::format("{}NOT AS EXPECTED  at {}:{}", indent, file_, step.step->place.line));
+  line(Style::bad, labelled("expected", step.mismatch->expected));
+  line(Style::bad, labelled("actual", step.mismatch->actual));
+  show_replay();
+}
+
+void Report::cluster_lines(const StepReport& step) {
+  for (const std::string& text : timeline_lines(step.timeline, !is_wire_folded_))
+    show(Style::plain, fmt::format("{}| {}", indent, escape_controls(text)));
+  for (const std::string& text : step.state) {
+    line(Style::plain, std::string(indent) + text);
+    for (const auto& [sign, meaning] : notations)
+      if (text.find(sign) != std::string::npos && explained_.insert(sign).second)
+        show(Style::dim, fmt::format("{}  ({})", indent, meaning));
   }
 }
 
 void Report::step(const StepReport& step) {
+  const Step& written = *step.step;
   if (step.mismatch)
     fail_variant(fmt::format("step {}: expected {}, actual {}", step.number,
-                             step.mismatch->expected, step.mismatch->actual));
-  if (!step.step->note.empty()) line(Style::plain, fmt::format("{}# {}", indent, step.step->note));
-  if (step.step->verb->name == "note") {
-    line(Style::plain,
-         fmt::format("{}# {}", indent, step.step->arguments.text("text").value_or("")));
-  } else {
-    line(Style::title, fmt::format("{:>4} {:>8}  {}", step.number, seconds(step.started),
-                                   step_title(*step.step)));
-  }
-  exchange_lines(step.exchanges);
-  if (!step.remark.empty()) line(Style::plain, std::string(indent) + step.remark);
-  const bool is_local = step.answer && !step.answer->detail.empty() && !step.mismatch;
-  if (is_local)
-    line(Style::plain, fmt::format("{}{}: {}", indent, step.answer->outcome, step.answer->detail));
-  for (const std::string& text : step.state) line(Style::plain, std::string(indent) + text);
+                             step.mismatch->expected, step.mismatch->actual), written.place.line);
+  if (failure_ && failure_->line == 0) failure_->line = written.place.line;
+  const bool is_note = written.verb->name == "note";
+  line(is_note ? Style::plain : Style::title,
+       fmt::format("{:>4} {:>8}  {}", step.number, seconds(step.started),
+                   is_note ? "# " + written.arguments.text("text").value_or("") : step_title(written)));
+  if (!written.premise.empty()) line(Style::plain, labelled("given", written.premise));
   outcome_lines(step);
-  if (!has_objects()) return;
-  object(json_of(step));
-  if (step.cluster) cluster_ = *step.cluster;
+  if (!written.note.empty()) line(Style::plain, fmt::format("{}# {}", indent, written.note));
+  cluster_lines(step);
+  exchange_lines(step);
+  if (has_objects()) step_objects(step);
 }
 
-Json Report::json_of(const StepReport& step) const {
-  Json exchanges = Json::array(), writes = Json::array();
-  for (const Exchange& it : step.exchanges) exchanges.push_back(scenario::json_of(it));
-  for (const WriteFact& it : step.writes)
-    writes.push_back({{"actor", it.actor},
-                      {"partition", to_string(it.partition)},
-                      {"base_offset", it.base_offset}});
-  Json json = {{"file", file_},
-               {"variant", variant_},
-               {"step", step.number},
-               {"line", step.step->place.line},
-               {"actor", step.step->actor},
-               {"verb", std::string(step.step->verb->name)},
-               {"arguments", json_value(step.step->written)},
-               {"note", step.step->note},
-               {"started_ms", to_milliseconds(step.started)},
-               {"ended_ms", to_milliseconds(step.ended)},
-               {"exchanges", std::move(exchanges)},
-               {"remark", step.remark},
-               {"outcome", step.answer ? Json(step.answer->outcome) : Json(nullptr)},
-               {"detail", step.answer ? step.answer->detail : ""},
-               {"values", step.answer ? json_value(step.answer->values) : Json(nullptr)},
-               {"writes", std::move(writes)},
-               {"state", step.state},
-               {"ok", !step.mismatch.has_value()}};
-  if (step.cluster) json["changes"] = changes_between(cluster_, *step.cluster);
-  if (step.expected != nullptr && step.answer) json["expected"] = expected_text(*step.expected);
-  if (step.mismatch) {
-    json["expected"] = step.mismatch->expected;
-    json["actual"] = step.mismatch->actual;
-    json["replay"] = replay_;
+void Report::step_objects(const StepReport& step) {
+  Json json = {{"file", file_}, {"variant", variant_}};
+  // An ordered object copies all its values whenever it grows.
+  json.get_ref<Json::object_t&>().reserve(32);
+  add_step_fields(step, variant_, json);
+  if (step.mismatch) json["replay"] = replay_;
+  if (mode_ == ReportMode::json) {
+    if (step.changes) json["changes"] = changes_json(*step.changes, whole_log_batches_max);
+    write_(to_text(json) + "\n");
   }
-  return json;
+  if (!record_) return;
+  if (step.changes) json["changes"] = changes_json(*step.changes, page_log_batches_max);
+  add_page_fields(step, variant_, json);
+  record_(to_text(json));
 }
 
 void Report::property(const PropertyReport& property) {
@@ -262,8 +215,11 @@ void Report::property(const PropertyReport& property) {
   if (property.broken) text = "broken: " + *property.broken;
   if (property.was_expected_broken && property.ok()) text += " (as this scenario is there to show)";
   if (property.was_expected_broken && !property.ok()) text += ", but was expected to be broken";
-  if (!property.ok()) fail_variant("property " + property.name + ": " + text);
-  line(property.ok() ? Style::good : Style::bad,
+  if (!property.ok()) fail_variant("property " + property.name + ": " + text, property_lines_[property.name]);
+  const bool is_broken = property.is_checked && property.broken;
+  has_harm_ |= is_broken;
+  const Style held = property.is_checked ? Style::good : Style::plain;
+  line(property.ok() && !is_broken ? held : Style::bad,
        fmt::format("     property  {}: {}", property.name, text));
   if (!property.ok()) show_replay();
   if (has_objects())
@@ -275,8 +231,8 @@ void Report::property(const PropertyReport& property) {
             {"ok", property.ok()}});
 }
 
-void Report::failure(const std::string& text) {
-  fail_variant(text);
+void Report::failure(const std::string& text, int line_number) {
+  fail_variant(text, line_number);
   line(Style::bad, fmt::format("     FAILED    {}", text));
   show_replay();
   if (has_objects())
@@ -301,31 +257,36 @@ void Report::note(const std::string& text) {
 void Report::end(std::uint64_t cluster_digest, Duration virtual_time) {
   digest_.add(static_cast<std::int64_t>(cluster_digest));
   ++variants_;
-  if (const auto reason = std::exchange(skip_reason_, {}); reason && variant_ok_) {
-    ++skipped_variants_;
-    skips_.push_back("skipped" + (variant_.empty() ? "" : " " + variant_) + ": " + *reason);
-    return line(Style::plain, "     skipped  " + *reason + "\n");
-  }
-  if (!variant_ok_) {
+  const std::optional<std::string> skip_reason = std::exchange(skip_reason_, {});
+  const std::string variant = variant_.empty() ? "" : "variant " + variant_ + ", ";
+  const std::string time = "after " + seconds(virtual_time) + " of its time";
+  if (failure_) {
     ++failed_variants_;
-    scenario_ok_ = false;
+    const std::string place = failure_->line > 0 ? fmt::format("line {}, ", failure_->line) : "";
+    failures_.push_back(variant + place + failure_->cause);
+    line(Style::bad, "     RED  " + time);
+  } else if (skip_reason) {
+    ++skipped_variants_;
+    skips_.push_back(variant + "skipped: " + *skip_reason);
+    line(Style::plain, "     skipped  " + *skip_reason);
+  } else if (has_harm_) {
+    ++harmful_variants_;
+    line(Style::bad, "     HARM, as the scenario expects,  " + time);
+  } else {
+    line(Style::good, "     green  " + time);
   }
-  line(variant_ok_ ? Style::good : Style::bad,
-       fmt::format("     {}  after {} of its time", variant_ok_ ? "green" : "RED",
-                   seconds(virtual_time)));
   line(Style::plain, "");
 }
 
 void Report::end_scenario(const Scenario& scenario) {
   ++scenarios_;
   const char* verdict = std::ssize(skips_) == scenario_variants_ ? "skip " : "green";
-  for (const std::string& it : std::exchange(skips_, {}))
-    first_failure_ += "  " + escape_controls(it);
+  if (!failures_.empty()) verdict = "RED  ";
+  std::vector<std::string> causes = std::exchange(failures_, {});
+  for (std::string& it : std::exchange(skips_, {})) causes.push_back(std::move(it));
   if (mode_ == ReportMode::quiet)
-    write_(fmt::format("{}  {}  {} variant{}{}\n", scenario_ok_ ? verdict : "RED  ", scenario.file,
-                       scenario_variants_, scenario_variants_ == 1 ? "" : "s", first_failure_));
-  first_failure_.clear();
-  scenario_ok_ = true;
+    write_(escape_controls(fmt::format("{}  {}  {} variant{}{}{}", verdict, scenario.file,
+                       scenario_variants_, scenario_variants_ == 1 ? "" : "s", causes.empty() ? "" : "  ", fmt::join(causes, "; "))) + "\n");
   scenario_variants_ = 0;
 }
 
@@ -346,6 +307,8 @@ bool Report::summary() {
             {"skipped", skipped_variants_},
             {"digest", digest},
             {"ok", ok}});
+  if (harmful_variants_ > 0)
+    show(Style::bad, fmt::format("HARM in {} of {} variants. Below, green only means that the run went as its file expects.", harmful_variants_, variants_));
   if (mode_ != ReportMode::json) write_("digest " + digest + "\n" + text);
   return ok;
 }

@@ -4,13 +4,15 @@
 #pragma once
 
 #include <functional>
-#include <nlohmann/json_fwd.hpp>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "protocol/base/digest.h"
 #include "tools/scenario/properties/property.h"
+#include "tools/scenario/report/timeline/event.h"
 #include "tools/scenario/run/answer.h"
 #include "tools/scenario/run/cluster_state.h"
 #include "tools/scenario/run/observed_transport.h"
@@ -30,8 +32,9 @@ struct StepReport {
   const Outcome* expected = nullptr;
   std::optional<Mismatch> mismatch;
   std::vector<WriteFact> writes;        // acknowledged in this step
-  std::optional<ClusterState> cluster;  // after it; nothing of a real one
-  std::vector<std::string> state;       // what of that has changed, as lines
+  std::optional<StateChanges> changes;  // nothing on a real cluster
+  std::vector<std::string> state;       // the same as lines
+  std::vector<TimelineEvent> timeline;
 };
 
 struct PropertyReport {
@@ -46,16 +49,21 @@ class Report {
  public:
   using Write = std::function<void(std::string_view)>;
   // `record` takes the whole run as JSON objects, whatever the mode: all that JSON mode writes, and
-  // in front of each variant one with its scenario's title, question and `look`.
+  // in front of each variant one with its scenario's title, question and `look`. Its steps also have their timeline.
   Report(ReportMode mode, bool has_colours, Write write, Write record = {});
+
+  // Text names a step's requests in one line, unless the step fails. The digest stays the same.
+  void fold_wire_traffic() { is_wire_folded_ = true; }
+  bool shows_timeline() const { return mode_ == ReportMode::text || record_; }
+  bool shows_messages() const { return !is_wire_folded_ || record_; }
 
   // `replay` is the command that runs this again.
   void begin(const Scenario& scenario, const Variant& variant, const std::string& where,
              std::string replay);
   void step(const StepReport& step);
   void property(const PropertyReport& property);
-  // Something that ended the variant early.
-  void failure(const std::string& text);
+  // Something that ended the variant early. Without a line, it is that of the step reported next.
+  void failure(const std::string& text, int line_number = 0);
   // The variant that has begun cannot go on in this world. It is neither green nor red.
   void skip(const std::string& reason);
   // Reports a variant that does not run at all, in place of begin() and end().
@@ -72,34 +80,43 @@ class Report {
 
  private:
   enum class Style { plain, title, dim, good, bad };
+  struct Failure {
+ std::string cause;
+ int line;
+};
 
   void line(Style style, const std::string& text);
   // A line that the digest leaves out: where the file is must not count.
   void show(Style style, const std::string& text);
   void show_replay();
-  void fail_variant(const std::string& cause);
+  void fail_variant(const std::string& cause, int line_number);
   bool has_objects() const { return mode_ == ReportMode::json || record_; }
   void object(const nlohmann::ordered_json& json);
-  void exchange_lines(const std::vector<Exchange>& exchanges);
+  void exchange_lines(const StepReport& step);
+  void cluster_lines(const StepReport& step);
   void outcome_lines(const StepReport& step);
-  nlohmann::ordered_json json_of(const StepReport& step) const;
+  void step_objects(const StepReport& step);
 
   ReportMode mode_;
   bool has_colours_;
   Write write_, record_;
   Digest digest_;
-  ClusterState cluster_;  // before the step
+  bool is_wire_folded_ = false;
+  // Of the current variant.
   std::string file_, variant_, replay_;
-  std::string first_failure_;  // of this scenario, for its line in quiet mode
-  bool variant_ok_ = true;
-  bool scenario_ok_ = true;
+  std::optional<Failure> failure_;  // the first
+  std::optional<std::string> skip_reason_;
+  bool has_harm_ = false;
+  std::set<std::string_view> explained_;
+  std::map<std::string, int> property_lines_;
+  // Of the current scenario, for its line in quiet mode.
+  std::vector<std::string> failures_, skips_;
   int scenarios_ = 0;
   int variants_ = 0;
   int failed_variants_ = 0;
   int scenario_variants_ = 0;
   int skipped_variants_ = 0;
-  std::optional<std::string> skip_reason_;
-  std::vector<std::string> skips_;  // of this scenario
+  int harmful_variants_ = 0;
 };
 
 }  // namespace fencepost::scenario

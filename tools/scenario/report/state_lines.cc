@@ -61,42 +61,61 @@ std::string group_line(const minibroker::GroupState& it) {
   return line;
 }
 
+std::string batches_text(const std::vector<BatchSummary>& batches) {
+  constexpr std::size_t newest = 4;
+  if (batches.empty()) return "(empty)";
+  const std::size_t first = batches.size() > line_batches_max ? batches.size() - newest : 0;
+  std::string text = first > 0 ? "..." : "";
+  for (std::size_t i = first; i < batches.size(); ++i) text += (text.empty() ? "" : " ") + batch_text(batches[i]);
+  return text;
+}
+
+// By subject: its line, and for a partition the lines of its replicas.
+std::map<std::string, std::vector<std::string>> subject_lines(const ClusterState& state, const std::map<std::string, LogDetails>& logs) {
+  std::map<std::string, std::vector<std::string>> lines;
+  for (const minibroker::PartitionState& it : state.partitions) {
+    if (minibroker::is_internal_topic(it.topic)) continue;
+    const std::string name = fmt::format("{}-{}", it.topic, it.index);
+    lines[name] = {partition_line(it)};
+    if (const auto log = logs.find(name); log != logs.end())
+      for (const ReplicaTail& replica : log->second.replicas)
+        lines[name].push_back(fmt::format("on broker {}: {}", replica.broker_id, batches_text(replica.batches)));
+  }
+  for (const minibroker::TransactionState& it : state.transactions)
+    lines["transaction " + it.transactional_id] = {transaction_line(it)};
+  for (const minibroker::GroupState& it : state.groups)
+    lines["group " + it.group_id] = {group_line(it)};
+  return lines;
+}
+
 }  // namespace
 
 std::string partition_line(const minibroker::PartitionState& partition) {
+  const std::string in_sync = fmt::format("ISR [{}]", fmt::join(partition.in_sync_replicas, ", "));
+  if (partition.leader_id < 0) return "no leader  " + in_sync;
   std::string line;
   if (partition.log_start_offset > 0) line += fmt::format("from {}  ", partition.log_start_offset);
-  for (const BatchSummary& batch : partition.batches) line += batch_text(batch) + " ";
-  if (partition.batches.empty()) line += "(empty) ";
-  return line +
-         fmt::format(" LSO {}  HW {}", partition.last_stable_offset, partition.high_watermark);
+  line += fmt::format("{}  LSO {}  HW {}", batches_text(partition.batches), partition.last_stable_offset, partition.high_watermark);
+  if (partition.replicas.size() > 1) line += fmt::format("  leader {}  {}", partition.leader_id, in_sync);
+  return line;
 }
 
-std::vector<std::string> StateLines::changes(const ClusterState& state) {
-  std::map<std::string, std::string> now;
-  for (const minibroker::PartitionState& it : state.partitions) {
-    const bool is_untouched = it.batches.empty() && it.log_end_offset == 0;
-    if (!minibroker::is_internal_topic(it.topic) && !is_untouched)
-      now[fmt::format("{}-{}", it.topic, it.index)] = partition_line(it);
+std::vector<std::string> StateLines::lines_for(const StateChanges& changes) {
+  auto changed = subject_lines(changes.changed, changes.logs);
+  for (const minibroker::PartitionState& it : changes.changed.partitions) {
+    const std::string name = fmt::format("{}-{}", it.topic, it.index);
+    if (it.log_end_offset == 0 && !last_.contains(name) && changed[name].size() <= 1) changed.erase(name);
   }
-  for (const minibroker::TransactionState& it : state.transactions)
-    now["transaction " + it.transactional_id] = transaction_line(it);
-  for (const minibroker::GroupState& it : state.groups)
-    now["group " + it.group_id] = group_line(it);
-  std::vector<std::pair<std::string, std::string>> changed;
+  std::erase_if(changed, [this](const auto& it) { return std::exchange(last_[it.first], it.second) == it.second; });
+  for (const auto& [name, texts] : subject_lines(changes.gone, {})) {
+    const bool is_partition = name.find(' ') == std::string::npos;
+    if (last_.erase(name) != 0) changed[name] = {is_partition ? "(gone)" : "(in no coordinator's memory)"};
+  }
   std::size_t width = 0;
-  for (const auto& [name, line] : now) {
-    const auto before = last_.find(name);
-    if (before != last_.end() && before->second == line) continue;
-    changed.emplace_back(name, line);
-    width = std::max(width, name.size());
-  }
-  for (const auto& [name, line] : last_)
-    if (now.count(name) == 0) changed.emplace_back(name, "(gone)");
-  last_ = std::move(now);
+  for (const auto& [name, texts] : changed) width = std::max(width, name.size());
   std::vector<std::string> lines;
-  for (const auto& [name, line] : changed)
-    lines.push_back(fmt::format("{:<{}}  {}", name, width, line));
+  for (const auto& [name, texts] : changed)
+    for (const std::string& text : texts) lines.push_back(fmt::format("{:<{}}  {}", name, width, text));
   return lines;
 }
 

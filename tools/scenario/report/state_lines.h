@@ -16,10 +16,10 @@ std::string partition_line(const minibroker::PartitionState& partition);
 class StateLines {
  public:
   // The lines that are new or different since the last call.
-  std::vector<std::string> changes(const ClusterState& state);
+  std::vector<std::string> lines_for(const StateChanges& changes);
 
  private:
-  std::map<std::string, std::string> last_;
+  std::map<std::string, std::vector<std::string>> last_;
 };
 
 }  // namespace fencepost::scenario

@@ -4,6 +4,7 @@
 
 #include "minibroker/broker/internal_topics.h"
 #include "minibroker/server/control/state_json.h"
+#include "tools/scenario/report/timeline/state_recorder.h"
 
 namespace fencepost::scenario {
 
@@ -66,6 +67,23 @@ Json changes_between(const ClusterState& before, const ClusterState& after) {
   add_changes("transactions", before.transactions, after.transactions, changes);
   add_changes("groups", before.groups, after.groups, changes);
   return changes;
+}
+
+Json picture_of(const minibroker::Cluster& cluster) {
+  std::vector<TimelineEvent> events;
+  StateRecorder(cluster, [&events](TimelineEvent it) { events.push_back(std::move(it)); }).scan();
+  return timeline_json(events);
+}
+
+Json changes_json(const StateChanges& changes, std::size_t batches_max) {
+  ClusterState changed = changes.changed;
+  for (minibroker::PartitionState& partition : changed.partitions)
+    if (const LogDetails& log = changes.logs.at(name_of(partition)); log.batch_count > batches_max)
+      std::erase_if(partition.batches, [&log](const minibroker::BatchSummary& it) { return it.base_offset < log.changed_from; });
+  Json json = changes_between(changes.gone, changed);
+  for (const auto& [name, log] : changes.logs)
+    if (log.batch_count > batches_max) json["partitions"][name]["batches_from"] = log.changed_from;
+  return json;
 }
 
 }  // namespace fencepost::scenario

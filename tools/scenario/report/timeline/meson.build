@@ -1,0 +1,9 @@
+scenario_sources += files(
+  'event.cc',
+  'live_timeline.cc',
+  'log_change.cc',
+  'log_scanner.cc',
+  'message_recorder.cc',
+  'recorder.cc',
+  'state_recorder.cc',
+)

@@ -1,0 +1,41 @@
+// Turns the differences between two scans of a cluster into timeline events.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "minibroker/cluster.h"
+#include "tools/scenario/report/timeline/event.h"
+#include "tools/scenario/report/timeline/log_scanner.h"
+
+namespace fencepost::scenario {
+
+class StateRecorder {
+ public:
+  // The cluster must outlive the recorder.
+  StateRecorder(const minibroker::Cluster& cluster, TimelineSink sink)
+      : cluster_(cluster), sink_(std::move(sink)) {}
+
+  // The first scan reports the whole state, without labels.
+  void scan();
+
+ private:
+  void scan_brokers();
+  void scan_partitions();
+  void scan_partition(const TopicPartition& partition);
+  void scan_logs();
+  void scan_groups();
+  int group_coordinator(const std::string& group_id) const;
+  void emit(TimelineEvent event);
+
+  const minibroker::Cluster& cluster_;
+  TimelineSink sink_;
+  LogScanner logs_;
+  std::int64_t metadata_version_ = -1;
+  std::map<int, minibroker::NodeState> brokers_;
+  std::map<TopicPartition, nlohmann::ordered_json> partitions_;
+  std::map<std::string, minibroker::GroupState> groups_;
+  bool is_first_ = true;
+};
+
+}  // namespace fencepost::scenario
