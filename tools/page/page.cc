@@ -5,6 +5,17 @@
 
 namespace fencepost::page {
 
+namespace {
+
+std::string filled(std::string html, std::string_view tag, std::string_view content) {
+  const std::size_t at = html.find(tag);
+  CHECK(at != std::string::npos);
+  html.insert(at + tag.size(), content);
+  return html;
+}
+
+}  // namespace
+
 // In a script element, '<' could end it or begin a comment. In JSON it stands in strings alone.
 void RunPage::add(std::string_view object) {
   if (!objects_.empty()) objects_ += ",\n";
@@ -17,16 +28,19 @@ void RunPage::add(std::string_view object) {
 }
 
 std::string RunPage::html() const {
-  constexpr std::string_view place = R"(<script type="application/json" id="run">)";
-  const std::size_t at = page_text.find(place);
-  CHECK(at != std::string_view::npos);
-  std::string html(page_text);
-  html.insert(at + place.size(), "[\n" + objects_ + "\n]");
-  return html;
+  return filled(live_page(), R"(<script type="application/json" id="run">)", "[\n" + objects_ + "\n]");
 }
 
 std::string live_page() {
-  return std::string(page_text);
+  return filled(filled(std::string(page_text), R"(<style id="viewer-style">)", viewer_style()), R"(<script id="viewer-script">)", viewer_script());
+}
+
+std::string_view viewer_script() {
+  return viewer_script_text;
+}
+
+std::string_view viewer_style() {
+  return viewer_style_text;
 }
 
 }  // namespace fencepost::page

@@ -21,4 +21,8 @@ class RunPage {
 
 std::string live_page();
 
+// The viewer alone, for other pages; README.md describes its interface.
+std::string_view viewer_script();
+std::string_view viewer_style();
+
 }  // namespace fencepost::page
