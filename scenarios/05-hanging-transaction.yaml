@@ -1,9 +1,10 @@
 title: A late produce opens a transaction that nobody will ever end
+predict_title: A batch arrives after the abort
 question: A batch is stuck in the network while its transaction is aborted. What happens when it arrives?
 look:
-  - "3.5: the batch is accepted behind the ABORT marker. The coordinator knows of no transaction, the leader of one that never ends: the last stable offset stands still for ever."
-  - "3.9: the leader asks the coordinator before it appends (KIP-890 part 1), and refuses."
-  - "4.4: the abort has raised the epoch (KIP-890 part 2). The late batch carries the old one, and is fenced."
+  - "3.5: the leader appends the batch after the ABORT marker. That opens a transaction that the coordinator does not know, so the last stable offset stops there."
+  - "3.9: the leader checks with the coordinator before it appends (KIP-890 part 1), and rejects the batch."
+  - "4.4: the abort raises the epoch (KIP-890 part 2). The late batch has the old epoch and is rejected."
 topics:
   a: {}
 variants:
@@ -16,21 +17,30 @@ steps:
   - P.produce: {to: a-0, key: k, value: m1}
   - P.produce: {to: a-0, key: k, value: m2}
     hold: late
-    note: The second batch is stuck in the network.
+    premise: The batch with m2 is held in the network.
   - P.end_txn: abort
-    note: P gives up.
+    premise: P gives up and aborts.
   - release: late
-    note: Now it arrives.
     expect: {"3.5": NONE, "3.9": TRANSACTION_ABORTABLE, "4.4": INVALID_PRODUCER_EPOCH}
+    premise: The held batch reaches the leader.
+    predict:
+      question: What does the leader do with m2?
+      choices: [It appends it, "It asks the coordinator, then rejects it", It rejects it because its epoch is old]
+      answer:
+        "3.5": It appends it
+        "3.9": It asks the coordinator, then rejects it
+        "4.4": It rejects it because its epoch is old
+    harm:
+      "3.5": m2 opens a transaction that the coordinator does not know and will not time out.
   - A.describe_transactions: t
     expect: {state: CompleteAbort}
   - A.describe_producers: a-0
     expect: {"3.5": {open: [2]}, otherwise: {open: []}}
 
   - clock.advance: 30m
-    note: Longer than any transaction may last.
+    premise: Thirty minutes pass, far more than the transaction timeout.
   - Q.init_producer_id: {transactional_id: q}
-    note: Somebody else writes and commits.
+    premise: Another producer, Q, writes m3 and commits.
   - Q.produce: {to: a-0, key: k, value: m3}
   - Q.end_txn: commit
   - R.watermarks: a-0
@@ -41,3 +51,11 @@ steps:
     expect:
       "3.5": {records: []}
       otherwise: {records: [k=m3]}
+    predict:
+      question: What does a read_committed reader receive?
+      choices: [No records, Only m3, m2 and m3]
+      answer:
+        "3.5": No records
+        otherwise: Only m3
+    harm:
+      "3.5": m3 is committed, but read_committed readers are stuck at the hanging transaction before it.

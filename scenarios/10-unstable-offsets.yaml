@@ -1,35 +1,46 @@
 title: Offsets of an open transaction, read the wrong way
+predict_title: A new owner fetches its offset
 question: The old owner's offsets are in a transaction that is still open. Where does the new owner begin?
 look:
-  - "unstable: the committed offset is the one before the transaction. The old owner's commit comes later, and ten records are processed twice."
-  - "stable: the group answers UNSTABLE_OFFSET_COMMIT until the transaction is decided; the shared id decides it at once."
+  - "unstable: the new owner gets the offset from before the open transaction. The old owner commits later, so ten records are output twice."
+  - "stable: the group returns UNSTABLE_OFFSET_COMMIT until the transaction ends. Taking over its transactional id aborts it at once."
 topics:
   in: {}
   out: {}
 variants:
-  - {name: unstable}
-  - {name: stable}
+  - name: unstable
+    premise: P2 does not require stable offsets, and has its own transactional id.
+  - name: stable
+    premise: P2 requires stable offsets, and uses P1's transactional id.
 always: [aborted_records_stay_hidden, decisions_are_final]
 steps:
   - A.offset_commit: {group: g, offsets: {in-0: 10}, generation: -1, member_id: ""}
-    note: The group has come to 10.
+    premise: The group's committed offset is 10.
   - P1.init_producer_id: x-0
   - P1.produce: {to: out-0, key: 10-19, value: by-P1}
   - P1.txn_offset_commit: {group: g, offsets: {in-0: 20}, generation: -1, member_id: ""}
-    note: P1 has done 10 to 19, and stalls before its commit.
+    premise: P1 processes records 10 to 19, stages offset 20, and stalls before its commit.
 
   - P2.offset_fetch: {group: g, partitions: in-0, require_stable: false}
     only: unstable
     expect: {offsets: {in-0: 10}}
+    predict:
+      question: What does P2 get?
+      choices: [Offset 10, Offset 20, An error that tells it to retry]
+      answer: Offset 10
   - P2.init_producer_id: y-0
     only: unstable
   - P2.offset_fetch: {group: g, partitions: in-0}
     only: stable
     retry: false
     expect: UNSTABLE_OFFSET_COMMIT
+    predict:
+      question: What does P2 get?
+      choices: [Offset 10, Offset 20, An error that tells it to retry]
+      answer: An error that tells it to retry
   - P2.init_producer_id: x-0
     only: stable
-    note: The same id. It fences P1, and aborts what P1 left open.
+    note: P2 takes over the transactional id. That raises the epoch and aborts P1's transaction.
   - P2.offset_fetch: {group: g, partitions: in-0}
     only: stable
     expect: {offsets: {in-0: 10}}
@@ -38,9 +49,23 @@ steps:
   - P2.txn_offset_commit: {group: g, offsets: {in-0: 20}, generation: -1, member_id: ""}
   - P2.end_txn: commit
   - P1.end_txn: commit
-    note: P1 wakes.
     expect: {unstable: NONE, stable: PRODUCER_FENCED}
+    premise: P1 wakes.
+    predict:
+      question: P2 has committed the same records. What happens to P1's commit?
+      choices: [It succeeds, It fails because P1 is fenced, It fails because offset 20 is already committed]
+      answer:
+        unstable: It succeeds
+        otherwise: It fails because P1 is fenced
   - R.read: {from: out-0, isolation: read_committed}
     expect:
       unstable: {records: [10-19=by-P1, 10-19=by-P2]}
       stable: {records: [10-19=by-P2]}
+    predict:
+      question: How often does a read_committed reader receive the output for records 10 to 19?
+      choices: [Never, Once, Twice]
+      answer:
+        unstable: Twice
+        otherwise: Once
+    harm:
+      unstable: Records 10 to 19 are output twice.

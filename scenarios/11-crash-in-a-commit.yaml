@@ -1,14 +1,19 @@
 title: The coordinator crashes in the middle of a commit
-question: EndTxn gets no answer, or it gets one and then the broker dies. What has become of the transaction?
+predict_title: The coordinator crashes in the middle of a commit
+question: The broker crashes while it handles a commit. Is the transaction committed?
 look:
-  - "An answer that did not come says nothing: in before_decision the transaction is aborted by its timeout, in after_decision it is committed."
-  - "In before_markers the commit was answered, and no marker is written. The restarted coordinator reads PrepareCommit in its log, and writes them."
+  - After step 6, the coordinator's log ends with Ongoing in before_decision, and with PrepareCommit in the other variants.
+  - A missing response says nothing about the outcome. before_decision ends in an abort by timeout, and after_decision in a commit.
+  - "before_markers: the commit is acknowledged before any marker exists. The restarted coordinator finds PrepareCommit in its log and sends the markers."
 topics:
   a: {}
 variants:
-  - {name: before_decision}
-  - {name: after_decision}
-  - {name: before_markers}
+  - name: before_decision
+    premise: The broker crashes just before it logs PrepareCommit.
+  - name: after_decision
+    premise: The broker crashes just after it logs PrepareCommit, before it responds.
+  - name: before_markers
+    premise: The broker crashes just before it sends the markers.
 always: [last_stable_offset_waits_for_open_transactions, decisions_are_final]
 steps:
   - P.init_producer_id: {transactional_id: t, transaction_timeout: 60s}
@@ -22,16 +27,35 @@ steps:
   - P.end_txn: commit
     retry: false
     expect: {before_markers: NONE, otherwise: UNKNOWN_OUTCOME}
+    predict:
+      question: What does P learn about its commit?
+      choices: [It succeeded, It failed, "Nothing, because no response arrives"]
+      answer:
+        before_markers: It succeeded
+        otherwise: Nothing, because no response arrives
+    note: The last entry of the coordinator's log decides what happens after the restart.
   - restart: 1
   - clock.advance: 10s
-    note: The controller lets the broker in when the session of its last life is over.
+    premise: The broker rejoins when its previous session expires, and reads its logs.
+    predict:
+      question: What does the restarted coordinator do with the transaction?
+      choices: [It leaves it open, It aborts it at once, It sends COMMIT markers]
+      answer:
+        before_decision: It leaves it open
+        otherwise: It sends COMMIT markers
   - A.describe_transactions: t
     expect:
       before_decision: {state: Ongoing}
       otherwise: {state: CompleteCommit}
   - clock.advance: 71s
-    note: The timeout, and the broker's sweep.
+    premise: The transaction timeout of 60 seconds passes. P does not retry.
   - R.read: {from: a-0, isolation: read_committed}
     expect:
       before_decision: {records: []}
       otherwise: {records: [k=v]}
+    predict:
+      question: What does a read_committed reader receive?
+      choices: [No records, k=v]
+      answer:
+        before_decision: No records
+        otherwise: k=v
