@@ -1,13 +1,31 @@
 """A headless Chromium, driven through its debugging pipe: opens pages, presses keys, asks scripts."""
+import base64
 import itertools
 import json
 import os
+import pathlib
 import shutil
 import subprocess
 import tempfile
 
 OPTIONS = ["--headless=new", "--remote-debugging-pipe", "--disable-gpu", "--no-first-run",
            "--disable-background-networking", "--disable-component-update", "--disable-sync"]
+KEY_CODES = {"Backspace": 8, "Tab": 9, "Enter": 13, "Escape": 27, " ": 32, "PageUp": 33,
+             "PageDown": 34, "End": 35, "Home": 36, "ArrowLeft": 37, "ArrowUp": 38,
+             "ArrowRight": 39, "ArrowDown": 40}
+AXE = "axe-core@4.10.2"
+
+
+def installed_axe():
+    """The path of axe.min.js, which is installed into the user's cache at first use."""
+    cache = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache")
+    folder = cache / "fencepost" / AXE
+    script = folder / "node_modules/axe-core/axe.min.js"
+    if not script.exists():
+        folder.mkdir(parents=True, exist_ok=True)
+        subprocess.run(["npm", "install", "--loglevel=error", "--no-audit", "--prefix=.", AXE],
+                       cwd=folder, check=True)
+    return script
 
 
 def program():
@@ -88,5 +106,35 @@ class Browser:
                         ), script
 
     def press(self, key):
-        for kind in ("keyDown", "keyUp"):
-            self.call("Input.dispatchKeyEvent", type=kind, key=key, code=key)
+        key = " " if key == "Space" else key
+        event = {"key": key, "code": key, "windowsVirtualKeyCode": KEY_CODES.get(key, 0)}
+        text = {"Enter": "\r", " ": " "}.get(key, "")
+        self.call("Input.dispatchKeyEvent", type="keyDown", text=text, **event)
+        self.call("Input.dispatchKeyEvent", type="keyUp", **event)
+
+    def type(self, text):
+        self.call("Input.insertText", text=text)
+
+    def click(self, selector):
+        x, y = self.ask(f"""{{
+            const it = document.querySelector({json.dumps(selector)});
+            it.scrollIntoView({{block: 'nearest'}});
+            const box = it.getBoundingClientRect();
+            [box.x + box.width / 2, box.y + box.height / 2];
+        }}""")
+        for kind in ("mousePressed", "mouseReleased"):
+            self.call("Input.dispatchMouseEvent", type=kind, x=x, y=y, button="left", clickCount=1)
+
+    def resize(self, width, height):
+        self.call("Emulation.setDeviceMetricsOverride", width=width, height=height,
+                  deviceScaleFactor=1, mobile=False)
+
+    def screenshot(self, path):
+        pathlib.Path(path).write_bytes(base64.b64decode(self.call("Page.captureScreenshot")["data"]))
+
+    def accessibility_violations(self, axe=None):
+        """Everything that axe-core finds on the page, one line for each rule."""
+        if not self.ask("Boolean(window.axe)"):
+            self.ask(pathlib.Path(axe or installed_axe()).read_text() + "; 0")
+        return self.ask("""axe.run({resultTypes: ['violations']}).then(({violations}) =>
+            violations.map(it => `${it.impact} ${it.id}: ${it.nodes.map(node => node.target)}`))""")

@@ -5,6 +5,7 @@ usage: page.py FENCEPOST
 """
 import pathlib
 import re
+import shutil
 import struct
 import subprocess
 import sys
@@ -27,6 +28,17 @@ def open_run(page, fencepost, folder, scenario, fragment=""):
     return ran
 
 
+def texts(page, selector):
+    return page.ask(f"[...document.querySelectorAll('{selector}')].map(it => it.textContent)")
+
+
+def open_steps(page, fencepost, folder, steps, fragment):
+    scenario = pathlib.Path(folder) / "own.yaml"
+    scenario.write_text("title: t\ntopics: {a: {}}\nsteps:\n" + "".join(f"  - {it}\n" for it in steps))
+    ran = open_run(page, fencepost, folder, scenario, fragment)
+    assert ran.returncode == 0, ran
+
+
 def steps_are_walked_through(fencepost, page, folder):
     assert open_run(page, fencepost, folder, SCENARIOS / "02-two-owners.yaml").returncode == 0
     assert page.ask(TITLE).startswith("O1 join"), page.ask(TITLE)
@@ -35,6 +47,8 @@ def steps_are_walked_through(fencepost, page, folder):
     page.ask("document.getElementById('step-11').click()")
     page.wait("document.querySelectorAll('#moment .batch').length === 2")
     assert page.ask("location.hash") == "#variant=plain&step=11"
+    assert texts(page, "#where") == ["Step 11 of 16"]
+    assert "old snapshot" in texts(page, ".result.harm")[0]
     assert page.ask("document.querySelector('.batch.changed .producer').innerText") == "O1"
     page.press("ArrowLeft")
     page.wait("document.querySelectorAll('#moment .batch').length === 1")
@@ -85,26 +99,96 @@ def a_served_cluster_is_followed(fencepost, page, _):
     assert cluster.end() == (0, "")
 
 
-def a_topic_deleted_meanwhile_is_no_end(fencepost, page, _):
-    """It is in the list of partitions still, and has no log any more when that is asked for."""
-    cluster = ClusterProcess(fencepost, "--ui", "--topic", "a")
-    page.open(re.search(r"http://\S+(?=,)", cluster.process.stdout.readline())[0])
-    page.ask("""{
-        const ask = window.fetch;
-        window.fetch = async path => {
-          const answer = await ask(path);
-          if (path !== '/v1/partitions') return answer;
-          const body = await answer.json();
-          body.partitions.push({...body.partitions[0], topic: 'gone'});
-          window.hasAsked = true;
-          return {json: async () => body};
-        };
-    }""")
-    page.wait("window.hasAsked")
+def the_live_page_has_what_happened_before_it_opened(fencepost, page, _):
+    cluster = ClusterProcess(fencepost, "--ui")
+    address = re.search(r"http://\S+(?=,)", cluster.process.stdout.readline())[0]
     subprocess.run([fencepost, "run", SCENARIOS / "01-visibility.yaml", "--bootstrap",
                     "%s:%d" % cluster.address], check=True, capture_output=True, timeout=60)
-    page.wait("document.querySelector('#moment .batch.aborted')")
+    for _ in range(2):
+        page.open(address)
+        page.wait("document.querySelector('#moment .batch.aborted')")
+        for produce in (0, 1):
+            page.ask("[...document.querySelectorAll('.story button')]"
+                     f".filter(it => it.textContent.includes('P Produce'))[{produce}].click()")
+            assert texts(page, ".coordinator .entry b")[-1] == "Ongoing"
+            assert texts(page, ".batch.open .record") == [f"k1=s{produce + 1}"]
     assert cluster.end() == (0, "")
+    page.wait("document.getElementById('alert').textContent")
+
+
+def a_commit_is_stepped_through(fencepost, page, folder):
+    open_run(page, fencepost, folder, SCENARIOS / "01-visibility.yaml", "#step=8")
+    page.click("#slow")
+    seen = []
+    for _ in range(5):
+        page.press("ArrowRight")
+        seen.append((texts(page, ".coordinator .entry b")[-1], texts(page, ".batch .fate")[0],
+                     texts(page, ".group .entry small")[0].split()[0]))
+    assert seen == [("PrepareCommit", "open", "staged"), ("PrepareCommit", "open", "staged"),
+                    ("PrepareCommit", "committed", "staged"),
+                    ("PrepareCommit", "committed", "committed"),
+                    ("CompleteCommit", "committed", "committed")], seen
+    assert page.ask("location.hash") == "#step=9&phase=5"
+
+
+def the_disks_of_dead_brokers_are_drawn(fencepost, page, folder):
+    open_run(page, fencepost, folder, SCENARIOS / "11-crash-in-a-commit.yaml",
+             "#variant=before_decision&variant=after_decision&step=6")
+    assert texts(page, ".coordinator .entry:last-child b") == ["Ongoing", "PrepareCommit"]
+    open_run(page, fencepost, folder, SCENARIOS / "12-lost-tail.yaml", "#variant=one&step=8")
+    assert "no leader" in texts(page, ".log .caption")[0]
+    assert texts(page, ".replica .record") == ["k=first", "k=first"]
+
+
+def held_and_lost_messages_are_drawn(fencepost, page, folder):
+    open_steps(page, fencepost, folder, [
+        "P.init_producer_id: t",
+        "{P.produce: {to: a-0, value: v}, hold: late}", "release: late",
+        "hold: {api: WriteTxnMarkers, as: markers}",
+        "{P.end_txn: commit, lose_reply: true, retry: false, expect: UNKNOWN_OUTCOME}",
+        "release: markers"], "#step=6")
+    page.click(".messages input")
+    assert texts(page, ".message.held") == [
+        "P to Partition leader: Produce held",
+        "Transaction coordinator to Partition leader: WriteTxnMarkers held"]
+    assert texts(page, ".message.lost") == ["Transaction coordinator to P: response lost"]
+
+
+def a_question_is_answered_by_keyboard(fencepost, page, folder):
+    open_run(page, fencepost, folder, SCENARIOS / "05-hanging-transaction.yaml",
+             "#variant=3.5&step=5&predict=on")
+    visible = page.ask("document.title + document.body.innerText").lower()
+    assert "held in the network" in visible and "kafka 3.5" in visible
+    assert "nobody will ever end" not in visible and "harm" not in visible
+    for _ in range(20):
+        if page.ask("document.activeElement.type") != "radio":
+            page.press("Tab")
+    for key in ["ArrowDown", "Tab", "Enter"]:
+        page.press(key)
+    assert texts(page, ".verdict")[0].startswith("Not quite")
+    assert texts(page, ".result.harm") and page.ask("document.activeElement.id") == "on"
+
+
+def a_file_without_questions_takes_typed_answers(fencepost, page, folder):
+    open_steps(page, fencepost, folder, ["P.produce: {to: a-0, key: k, value: v}", "R.read: a-0"],
+               "#step=2&predict=on")
+    page.click(".ask input")
+    page.type("[k = v]")
+    page.press("Enter")
+    assert texts(page, ".verdict")[0].startswith("Your prediction was right")
+
+
+def axe_finds_nothing(fencepost, page, folder):
+    page.resize(1366, 768)
+    for scheme, lab, fragment in [
+            ("dark", "02-two-owners", "#variant=plain&variant=fenced&step=16"),
+            ("light", "02-two-owners", "#variant=plain&variant=fenced&step=14"),
+            ("light", "12-lost-tail", "#step=6&predict=on")]:
+        page.call("Emulation.setEmulatedMedia",
+                  features=[{"name": "prefers-color-scheme", "value": scheme}])
+        open_run(page, fencepost, folder, SCENARIOS / f"{lab}.yaml", fragment)
+        violations = page.accessibility_violations()
+        assert not violations, (scheme, lab, violations)
 
 
 def a_deleted_topic_does_not_stay(fencepost, page, _):
@@ -124,7 +208,7 @@ def a_deleted_topic_does_not_stay(fencepost, page, _):
 
 
 if __name__ == "__main__":
-    if browser.program() is None:
+    if browser.program() is None or shutil.which("npm") is None:
         sys.exit(77)
     with browser.Browser() as opened, tempfile.TemporaryDirectory() as place:
         cases.run([
@@ -133,6 +217,12 @@ if __name__ == "__main__":
             ("a clicker goes on after a click on a control", a_clicker_goes_on_after_a_click),
             ("a failure stands in front, as text", a_failure_stands_in_front),
             ("a served cluster is followed", a_served_cluster_is_followed),
-            ("a topic deleted meanwhile is no end", a_topic_deleted_meanwhile_is_no_end),
+            ("a commit is stepped through", a_commit_is_stepped_through),
+            ("the disks of dead brokers are drawn", the_disks_of_dead_brokers_are_drawn),
+            ("held and lost messages are drawn", held_and_lost_messages_are_drawn),
+            ("a question is answered by keyboard", a_question_is_answered_by_keyboard),
+            ("axe finds nothing", axe_finds_nothing),
+            ("answers can be typed", a_file_without_questions_takes_typed_answers),
+            ("the live page has a history", the_live_page_has_what_happened_before_it_opened),
             ("a deleted topic does not stay", a_deleted_topic_does_not_stay),
         ], sys.argv[1], opened, place)

@@ -28,7 +28,7 @@ const resultOf = ({label, text = ''}) => text.replace(/^NONE$/, 'no error').repl
 
 // Returns the number of the newest step that the page has now.
 async function showStepsAfter(number) {
-  const response = await fetch(`${location.origin}/v1/timeline?after=${number}&wait_ms=5000`);
+  const response = await fetch(`${location.origin}/v1/timeline?after=${number}&timeout_ms=5000`);
   if (response.status === 408) return number;
   if (!response.ok) throw new Error(`status ${response.status}`);
   const {base, steps} = await response.json();

@@ -20,7 +20,7 @@ Fencepost.sequence = (() => {
   /** @param {FpEvent} event @param {string[]} lanes */
   function drawMessage(event, lanes) {
     const from = lanes.indexOf(event.lane ?? ''), to = lanes.indexOf(event.to ?? '');
-    const text = event.kind === 'request' ? event.label ?? '' : event.error ?? (event.text?.startsWith('NONE') ? 'ok' : 'response');
+    const text = event.kind === 'request' ? event.label ?? '' : event.error ?? 'response';
     const first = 2 * Math.min(from, to) + 2, last = 2 * Math.max(from, to) + 2;
     return element(`li.message.${event.kind}.${event.fate ?? ''}.${to < from ? 'leftward' : ''}`,
         {class: event.error && 'refused', title: `${event.label} ${event.text ?? ''}`},
