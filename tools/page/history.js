@@ -15,7 +15,6 @@
  * @typedef {{state: string, generation: number, members: string[], offsets: FpOffset[]}} FpGroup
  * @typedef {{broker: Map<string, string>, partition: Map<string, FpPartition>,
  *     log: Map<string, FpLog>, group: Map<string, FpGroup>}} FpState
- * @typedef {ReturnType<typeof Fencepost.history.create>} FpHistory
  */
 
 Fencepost.history = (() => {
@@ -106,3 +105,5 @@ Fencepost.history = (() => {
 
   return {create, tail, lastUpTo};
 })();
+
+/** @typedef {ReturnType<typeof Fencepost.history.create>} FpHistory */

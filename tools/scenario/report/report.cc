@@ -105,6 +105,7 @@ void Report::begin(const Scenario& scenario, const Variant& variant, const std::
   variant_ = variant.name;
   replay_ = std::move(replay);
   failure_.reset();
+  cluster_ = {};
   has_harm_ = false;
   explained_.clear();
   property_lines_.clear();
@@ -199,6 +200,7 @@ void Report::step_objects(const StepReport& step) {
   json.get_ref<Json::object_t&>().reserve(32);
   add_step_fields(step, variant_, json);
   if (step.mismatch) json["replay"] = replay_;
+  if (step.cluster) json["changes"] = changes_between(std::exchange(cluster_, *step.cluster), *step.cluster);
   if (mode_ == ReportMode::json) {
     if (step.changes) json["changes"] = changes_json(*step.changes, whole_log_batches_max);
     write_(to_text(json) + "\n");

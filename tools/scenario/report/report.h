@@ -32,8 +32,9 @@ struct StepReport {
   const Outcome* expected = nullptr;
   std::optional<Mismatch> mismatch;
   std::vector<WriteFact> writes;        // acknowledged in this step
+  std::optional<ClusterState> cluster;  // a full snapshot, for callers that have no `changes`
+  std::vector<std::string> state;       // what has changed, as lines
   std::optional<StateChanges> changes;  // nothing on a real cluster
-  std::vector<std::string> state;       // the same as lines
   std::vector<TimelineEvent> timeline;
 };
 
@@ -106,6 +107,7 @@ class Report {
   std::string file_, variant_, replay_;
   std::optional<Failure> failure_;  // the first
   std::optional<std::string> skip_reason_;
+  ClusterState cluster_;  // the last full snapshot
   bool has_harm_ = false;
   std::set<std::string_view> explained_;
   std::map<std::string, int> property_lines_;

@@ -100,14 +100,20 @@ std::string partition_line(const minibroker::PartitionState& partition) {
   return line;
 }
 
+std::vector<std::string> StateLines::changes(const ClusterState& state) {
+  return lines_for({state, std::exchange(snapshot_, state), {}});
+}
+
 std::vector<std::string> StateLines::lines_for(const StateChanges& changes) {
   auto changed = subject_lines(changes.changed, changes.logs);
+  auto gone = subject_lines(changes.gone, {});
+  for (const auto& [name, texts] : changed) gone.erase(name);
   for (const minibroker::PartitionState& it : changes.changed.partitions) {
     const std::string name = fmt::format("{}-{}", it.topic, it.index);
     if (it.log_end_offset == 0 && !last_.contains(name) && changed[name].size() <= 1) changed.erase(name);
   }
   std::erase_if(changed, [this](const auto& it) { return std::exchange(last_[it.first], it.second) == it.second; });
-  for (const auto& [name, texts] : subject_lines(changes.gone, {})) {
+  for (const auto& [name, texts] : gone) {
     const bool is_partition = name.find(' ') == std::string::npos;
     if (last_.erase(name) != 0) changed[name] = {is_partition ? "(gone)" : "(in no coordinator's memory)"};
   }

@@ -17,9 +17,12 @@ class StateLines {
  public:
   // The lines that are new or different since the last call.
   std::vector<std::string> lines_for(const StateChanges& changes);
+  // The same from full snapshots, at a cost that grows with the logs.
+  std::vector<std::string> changes(const ClusterState& state);
 
  private:
   std::map<std::string, std::vector<std::string>> last_;
+  ClusterState snapshot_;
 };
 
 }  // namespace fencepost::scenario
