@@ -8,6 +8,7 @@ tools_tests = files(
   'scenario/explore_test.cc',
   'scenario/parser_test.cc',
   'scenario/properties_test.cc',
+  'scenario/report_test.cc',
   'scenario/scenario_text.cc',
   'scenario/schema_test.cc',
   'scenario/search_test.cc',

@@ -37,6 +37,7 @@ struct RunCommand {
   bool cleans = false;
   bool is_quiet = false;
   bool is_json = false;
+  bool shows_wire = false;
   bool shows_schema = false;
 };
 
@@ -115,6 +116,7 @@ int run_and_report(const RunCommand& command, const std::vector<scenario::Scenar
       [](std::string_view text) { std::fwrite(text.data(), 1, text.size(), stdout); },
       html.is_open() ? [&page](std::string_view object) { page.add(object); }
                      : scenario::Report::Write());
+  if (!command.shows_wire) report.fold_wire_traffic();
   bool is_reachable = true;
   const std::string run_name = options.run_name;
   for (std::size_t i = 0; i < scenarios.size(); ++i) {
@@ -187,6 +189,8 @@ void add_run(CLI::App& app, int& exit_code) {
   CLI::Option* quiet =
       run_app->add_flag("--quiet", command->is_quiet, "Print one line per scenario");
   run_app->add_flag("--json", command->is_json, "Print one JSON object per step, and a summary")
+      ->excludes(quiet);
+  run_app->add_flag("--wire", command->shows_wire, "Print every request, response and message")
       ->excludes(quiet);
   run_app->add_flag("--schema", command->shows_schema,
                     "Print the JSON Schema of scenario files, for editors");

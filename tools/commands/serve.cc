@@ -26,6 +26,7 @@
 #include "tools/commands/security_options.h"
 #include "tools/page/page.h"
 #include "tools/scenario/parse/settings.h"
+#include "tools/scenario/report/timeline/live_timeline.h"
 
 namespace fencepost::tools {
 
@@ -213,6 +214,7 @@ int serve(const ServeOptions& options) {
   if (Result<void> set = set_addresses(options, settings); !set.ok()) return report(set.error());
   settings.control_token = options.control_token;
   if (options.has_page) settings.control_page = page::live_page();
+  if (options.has_page) settings.timeline = scenario::make_live_timeline();
   settings.has_manual_clock = options.clock == "manual";
   if (settings.has_manual_clock && !settings.control_port)
     return report(invalid_argument("--clock manual needs --control PORT, which moves it"));

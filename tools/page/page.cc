@@ -28,11 +28,13 @@ void RunPage::add(std::string_view object) {
 }
 
 std::string RunPage::html() const {
-  return filled(live_page(), R"(<script type="application/json" id="run">)", "[\n" + objects_ + "\n]");
+  return filled(live_page(), R"(<script type="application/json" id="run">)",
+                "[\n" + objects_ + "\n]");
 }
 
 std::string live_page() {
-  return filled(filled(std::string(page_text), R"(<style id="viewer-style">)", viewer_style()), R"(<script id="viewer-script">)", viewer_script());
+  return filled(filled(std::string(page_text), R"(<style id="viewer-style">)", viewer_style()),
+                R"(<script id="viewer-script">)", viewer_script());
 }
 
 std::string_view viewer_script() {

@@ -8,7 +8,7 @@
 #include <algorithm>
 
 #include "protocol/messages/create_topics.h"
-#include "tools/scenario/report/state_lines.h"
+#include "tools/scenario/report/cluster_watch.h"
 #include "tools/scenario/run/simulated_faults.h"
 #include "tools/scenario/run/stage.h"
 #include "tools/scenario/run/world_choice.h"
@@ -115,7 +115,7 @@ class VariantRun {
       world().advance(milliseconds(200));  // leaders are elected
     }
     world().settle();
-    if (world().cluster() != nullptr) state_lines_.changes(state_of(*world().cluster()));
+    if (world().cluster() != nullptr) watch_.emplace(*world().cluster(), report_);
     return true;
   }
 
@@ -140,12 +140,14 @@ class VariantRun {
     }
     for (const auto& [name, run] : background_)
       if (started_.count(name) != 0)
-        report_.failure("nobody awaited '" + name + "'; add: await: " + name);
+        report_.failure("nobody awaited '" + name + "'; add: await: " + name,
+                        run->step->place.line);
     for (const auto& [step, fault] : planned_)
       if (faults().cancel(fault))
         report_.failure("step " + std::to_string(step) +
-                        (fault.is_crash ? ": the moment of the crash never came"
-                                        : ": no request fits the rule, so that it did nothing"));
+                            (fault.is_crash ? ": the moment of the crash never came"
+                                            : ": no request fits the rule, so that it did nothing"),
+                        scenario_.steps[static_cast<std::size_t>(step - 1)].place.line);
   }
 
   bool check_cluster() {
@@ -291,11 +293,9 @@ class VariantRun {
 
   void finish(const Step& step, StepReport& report) {
     if (minibroker::Cluster* cluster = world().cluster()) {
-      report.cluster = state_of(*cluster);
-      report.state = state_lines_.changes(*report.cluster);
+      watch_->describe(report);
       report.writes = deeds_.writes;
-      const StepFacts facts{*cluster, scenario_, report.cluster->partitions,
-                            std::exchange(deeds_, {})};
+      const StepFacts facts{*cluster, scenario_, watch_->partitions(), std::exchange(deeds_, {})};
       for (const auto& [name, property] : properties_) property->observe(facts);
     }
     CHECK(report.step == &step);
@@ -348,7 +348,7 @@ class VariantRun {
   std::map<std::string, std::unique_ptr<Property>> properties_;
   std::map<std::string, std::string> ever_broken_;
   Deeds deeds_;
-  StateLines state_lines_;
+  std::optional<ClusterWatch> watch_;
   bool is_reachable_ = true;
 };
 

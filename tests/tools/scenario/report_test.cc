@@ -17,7 +17,9 @@ struct Shown {
 
 Shown shown_folded(const Scenario& scenario) {
   Shown shown;
-  Report report(ReportMode::text, false, [&](std::string_view it) { shown.text += it; }, [&](std::string_view it) { shown.page += it; });
+  Report report(
+      ReportMode::text, false, [&](std::string_view it) { shown.text += it; },
+      [&](std::string_view it) { shown.page += it; });
   report.fold_wire_traffic();
   run_scenario(scenario, {}, report);
   return shown;
@@ -36,14 +38,16 @@ bool appear_in_order(const std::string& text, const std::vector<std::string>& pa
 std::string many_transactions(int count) {
   std::string steps = "  - P.init_producer_id: t\n";
   for (int i = 0; i < count; ++i)
-    steps += fmt::format("  - P.produce: {{to: a-0, key: k, value: v{}}}\n  - P.end_txn: {}\n", i, i % 2 == 0 ? "commit" : "abort");
+    steps += fmt::format("  - P.produce: {{to: a-0, key: k, value: v{}}}\n  - P.end_txn: {}\n", i,
+                         i % 2 == 0 ? "commit" : "abort");
   return steps;
 }
 
 struct SteppedRun {
   explicit SteppedRun(Scenario given)
       : scenario(std::move(given)),
-        stage(scenario, scenario.variants[0], make_simulated_world(cluster_settings(scenario, scenario.variants[0], {}, {})), "") {}
+        stage(scenario, scenario.variants[0],
+              make_simulated_world(cluster_settings(scenario, scenario.variants[0], {}, {})), "") {}
   void perform(const Step& step) {
     REQUIRE(stage.finish(*stage.start(step, {})));
     stage.world().settle();
@@ -58,28 +62,36 @@ struct SteppedRun {
 
 TEST_CASE("A commit shows its decision, each marker, the offsets and its completion", "[report]") {
   const Shown shown = shown_folded(from_file("scenarios/01-visibility.yaml"));
-  CHECK(appear_in_order(shown.text, {"P.end_txn  commit", "logs PrepareCommit", "COMMIT marker", "COMMIT marker", "committed offset in-0=10", "logs CompleteCommit", "R.watermarks"}));
+  CHECK(appear_in_order(
+      shown.text, {"P.end_txn  commit", "logs PrepareCommit", "COMMIT marker", "COMMIT marker",
+                   "committed offset in-0=10", "logs CompleteCommit", "R.watermarks"}));
 }
 
 TEST_CASE("A read without an expectation shows what the application receives", "[report]") {
-  const Shown shown = shown_folded(in_a_small_world("", many_transactions(2) + "  - R.read: a-0\n"));
+  const Shown shown =
+      shown_folded(in_a_small_world("", many_transactions(2) + "  - R.read: a-0\n"));
   const std::string read = shown.text.substr(shown.text.find("R.read"));
   CHECK(contains(read, "the application receives [k=v0]"));
   CHECK_FALSE(contains(read, "k=v1"));
 }
 
 TEST_CASE("A partition without a leader shows its replicas, and a loss is not green", "[report]") {
-  CHECK(appear_in_order(shown_folded(from_file("scenarios/12-lost-tail.yaml")).text,
-                        {"loses everything in a-0 from offset 1", "no leader", "on broker 1: [0 k=first]", "on broker 2: [0 k=first]", "HARM, as the scenario expects", "variant two", "green"}));
+  CHECK(appear_in_order(
+      shown_folded(from_file("scenarios/12-lost-tail.yaml")).text,
+      {"loses everything in a-0 from offset 1", "no leader", "on broker 1: [0 k=first]",
+       "on broker 2: [0 k=first]", "HARM, as the scenario expects", "variant two", "green"}));
 }
 
 TEST_CASE("Quiet mode names the variant, line and cause of each failure", "[report]") {
-  const Scenario scenario = in_a_small_world("variants: [{name: w}, {name: x}, {name: y}, {name: z}]\n",
-      "  - {P.produce: {to: a-0, value: v}, expect: {offset: 7}, only: x}\n"
-      "  - {restart: 1, only: y}\n"
-      "  - {R.read: a-0, as: forgotten, only: z}\n");
-  CHECK(appear_in_order(run(scenario, {}, ReportMode::quiet).text,
-                        {"RED", "variant x, line 6, step 1: expected {offset: 7}, actual {offset: 0}", "variant y, line 7, step 2: broker 1", "variant z, line 8, nobody awaited"}));
+  const Scenario scenario =
+      in_a_small_world("variants: [{name: w}, {name: x}, {name: y}, {name: z}]\n",
+                       "  - {P.produce: {to: a-0, value: v}, expect: {offset: 7}, only: x}\n"
+                       "  - {restart: 1, only: y}\n"
+                       "  - {R.read: a-0, as: forgotten, only: z}\n");
+  CHECK(appear_in_order(
+      run(scenario, {}, ReportMode::quiet).text,
+      {"RED", "variant x, line 6, step 1: expected {offset: 7}, actual {offset: 0}",
+       "variant y, line 7, step 2: broker 1", "variant z, line 8, nobody awaited"}));
 }
 
 TEST_CASE("A skipped variant is not counted as green", "[report]") {
@@ -107,7 +119,8 @@ TEST_CASE("JSON has a short log whole, and a long one from its first changed bat
     stepped.perform(step);
     changes = tracker.update(stepped.cluster());
   }
-  CHECK(changes_json(changes, 6)["partitions"]["a-0"] == changes_between({}, state_of(stepped.cluster()))["partitions"]["a-0"]);
+  CHECK(changes_json(changes, 6)["partitions"]["a-0"] ==
+        changes_between({}, state_of(stepped.cluster()))["partitions"]["a-0"]);
   const auto partial = changes_json(changes, 5)["partitions"]["a-0"];
   CHECK(partial["batches_from"] == 4);
   REQUIRE(partial["batches"].size() == 2);
@@ -144,7 +157,8 @@ TEST_CASE("The live history is bounded, and its base and steps leave no gap", "[
   const auto history = nlohmann::json::parse(timeline->steps_after(1));
   CHECK(history["steps"].dump().size() < 12000);
   nlohmann::json events = history["base"];
-  for (const auto& step : history["steps"]) events.insert(events.end(), step["timeline"].begin(), step["timeline"].end());
+  for (const auto& step : history["steps"])
+    events.insert(events.end(), step["timeline"].begin(), step["timeline"].end());
   int next_offset = 0;
   for (const auto& event : events)
     if (event.value("key", "") == "a-0:1")

@@ -97,7 +97,8 @@ std::string line_of(const FetchResponse& it, const TopicNames&) {
       if (one.aborted_transactions && !one.aborted_transactions->empty()) {
         line += " aborted";
         for (const auto& aborted : *one.aborted_transactions)
-          line += fmt::format(" (producer {} from offset {})", aborted.producer_id, aborted.first_offset);
+          line += fmt::format(" (producer {} from offset {})", aborted.producer_id,
+                              aborted.first_offset);
       }
       line += fmt::format(" LSO {} HW {}", one.last_stable_offset, one.high_watermark);
     }

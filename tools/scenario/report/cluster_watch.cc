@@ -13,7 +13,8 @@ constexpr std::size_t step_messages_max = 200;
 
 ClusterWatch::ClusterWatch(minibroker::Cluster& cluster, const Report& report) : cluster_(cluster) {
   if (!report.shows_timeline()) return;
-  recorder_.emplace(cluster, report.shows_messages(), [this](TimelineEvent event) { add(std::move(event)); });
+  recorder_.emplace(cluster, report.shows_messages(),
+                    [this](TimelineEvent event) { add(std::move(event)); });
   recorder_->on_progress();
   cluster.observe(&*recorder_);
 }
@@ -39,9 +40,11 @@ void ClusterWatch::describe(StepReport& step) {
 
 // A step's `hold` and `lose_reply` act in the actor's transport, where the cluster cannot see them.
 void ClusterWatch::add_actor_faults(const StepReport& step) {
-  if (step.step->lose_reply) to_lose_.emplace("client:" + step.step->actor, to_string(*step.step->verb->api));
+  if (step.step->lose_reply)
+    to_lose_.emplace("client:" + step.step->actor, to_string(*step.step->verb->api));
   for (TimelineEvent& it : events_)
-    if (it.kind == TimelineEvent::Kind::response && to_lose_.erase({it.to, it.label}) != 0) it.fate = "lost";
+    if (it.kind == TimelineEvent::Kind::response && to_lose_.erase({it.to, it.label}) != 0)
+      it.fate = "lost";
   for (const Exchange& it : step.exchanges)
     if (it.is_held) add_messages(it, events_);
 }

@@ -25,8 +25,10 @@ constexpr std::size_t page_log_batches_max = 4;
 // Each is explained below the first state line of a variant that contains its sign.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 4> notations{{
     {"  producer ", "producer 1/0 means producer id 1 in epoch 0"},
-    {"]  LSO ", "each [...] is a batch: its offset, key=value, transaction status, producer id/epoch"},
-    {" HW ", "read_committed reads up to LSO (last stable offset), others up to HW (high watermark)"},
+    {"]  LSO ",
+     "each [...] is a batch: its offset, key=value, transaction status, producer id/epoch"},
+    {" HW ",
+     "read_committed reads up to LSO (last stable offset), others up to HW (high watermark)"},
     {" ISR ", "ISR lists the brokers whose replicas are in sync"},
 }};
 
@@ -132,9 +134,9 @@ void Report::begin(const Scenario& scenario, const Variant& variant, const std::
                      {"look", scenario.look},
                      {"variant", variant_},
                      {"where", where},
-{"predict_title", scenario.predict_title},
-{"premise", variant.premise},
-{"settings", settings},
+                     {"predict_title", scenario.predict_title},
+                     {"premise", variant.premise},
+                     {"settings", settings},
                      {"replay", replay_}}));
 }
 
@@ -151,7 +153,8 @@ void Report::exchange_lines(const StepReport& step) {
 void Report::outcome_lines(const StepReport& step) {
   if (step.answer) {
     const bool is_expected = step.expected != nullptr && !step.mismatch;
-    line(Style::plain, labelled("result", result_text(*step.answer) + (is_expected ? "  (as expected)" : "")));
+    line(Style::plain,
+         labelled("result", result_text(*step.answer) + (is_expected ? "  (as expected)" : "")));
   }
   if (!step.remark.empty()) line(Style::plain, std::string(indent) + step.remark);
   if (const std::string harm = harm_text(step, variant_); !harm.empty()) {
@@ -159,7 +162,8 @@ void Report::outcome_lines(const StepReport& step) {
     line(Style::bad, labelled("HARM", harm));
   }
   if (!step.mismatch) return;
-  show(Style::bad, fmt::format("{}NOT AS EXPECTED  at {}:{}", indent, file_, step.step->place.line));
+  show(Style::bad,
+       fmt::format("{}NOT AS EXPECTED  at {}:{}", indent, file_, step.step->place.line));
   line(Style::bad, labelled("expected", step.mismatch->expected));
   line(Style::bad, labelled("actual", step.mismatch->actual));
   show_replay();
@@ -180,12 +184,14 @@ void Report::step(const StepReport& step) {
   const Step& written = *step.step;
   if (step.mismatch)
     fail_variant(fmt::format("step {}: expected {}, actual {}", step.number,
-                             step.mismatch->expected, step.mismatch->actual), written.place.line);
+                             step.mismatch->expected, step.mismatch->actual),
+                 written.place.line);
   if (failure_ && failure_->line == 0) failure_->line = written.place.line;
   const bool is_note = written.verb->name == "note";
   line(is_note ? Style::plain : Style::title,
-       fmt::format("{:>4} {:>8}  {}", step.number, seconds(step.started),
-                   is_note ? "# " + written.arguments.text("text").value_or("") : step_title(written)));
+       fmt::format(
+           "{:>4} {:>8}  {}", step.number, seconds(step.started),
+           is_note ? "# " + written.arguments.text("text").value_or("") : step_title(written)));
   if (!written.premise.empty()) line(Style::plain, labelled("given", written.premise));
   outcome_lines(step);
   if (!written.note.empty()) line(Style::plain, fmt::format("{}# {}", indent, written.note));
@@ -200,7 +206,8 @@ void Report::step_objects(const StepReport& step) {
   json.get_ref<Json::object_t&>().reserve(32);
   add_step_fields(step, variant_, json);
   if (step.mismatch) json["replay"] = replay_;
-  if (step.cluster) json["changes"] = changes_between(std::exchange(cluster_, *step.cluster), *step.cluster);
+  if (step.cluster)
+    json["changes"] = changes_between(std::exchange(cluster_, *step.cluster), *step.cluster);
   if (mode_ == ReportMode::json) {
     if (step.changes) json["changes"] = changes_json(*step.changes, whole_log_batches_max);
     write_(to_text(json) + "\n");
@@ -217,7 +224,8 @@ void Report::property(const PropertyReport& property) {
   if (property.broken) text = "broken: " + *property.broken;
   if (property.was_expected_broken && property.ok()) text += " (as this scenario is there to show)";
   if (property.was_expected_broken && !property.ok()) text += ", but was expected to be broken";
-  if (!property.ok()) fail_variant("property " + property.name + ": " + text, property_lines_[property.name]);
+  if (!property.ok())
+    fail_variant("property " + property.name + ": " + text, property_lines_[property.name]);
   const bool is_broken = property.is_checked && property.broken;
   has_harm_ |= is_broken;
   const Style held = property.is_checked ? Style::good : Style::plain;
@@ -288,7 +296,9 @@ void Report::end_scenario(const Scenario& scenario) {
   for (std::string& it : std::exchange(skips_, {})) causes.push_back(std::move(it));
   if (mode_ == ReportMode::quiet)
     write_(escape_controls(fmt::format("{}  {}  {} variant{}{}{}", verdict, scenario.file,
-                       scenario_variants_, scenario_variants_ == 1 ? "" : "s", causes.empty() ? "" : "  ", fmt::join(causes, "; "))) + "\n");
+                                       scenario_variants_, scenario_variants_ == 1 ? "" : "s",
+                                       causes.empty() ? "" : "  ", fmt::join(causes, "; "))) +
+           "\n");
   scenario_variants_ = 0;
 }
 
@@ -310,7 +320,9 @@ bool Report::summary() {
             {"digest", digest},
             {"ok", ok}});
   if (harmful_variants_ > 0)
-    show(Style::bad, fmt::format("HARM in {} of {} variants. Below, green only means that the run went as its file expects.", harmful_variants_, variants_));
+    show(Style::bad, fmt::format("HARM in {} of {} variants. Below, green only means that the run "
+                                 "went as its file expects.",
+                                 harmful_variants_, variants_));
   if (mode_ != ReportMode::json) write_("digest " + digest + "\n" + text);
   return ok;
 }

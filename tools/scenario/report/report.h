@@ -50,7 +50,8 @@ class Report {
  public:
   using Write = std::function<void(std::string_view)>;
   // `record` takes the whole run as JSON objects, whatever the mode: all that JSON mode writes, and
-  // in front of each variant one with its scenario's title, question and `look`. Its steps also have their timeline.
+  // in front of each variant one with its scenario's title, question and `look`. Its steps also
+  // have their timeline.
   Report(ReportMode mode, bool has_colours, Write write, Write record = {});
 
   // Text names a step's requests in one line, unless the step fails. The digest stays the same.
@@ -82,9 +83,9 @@ class Report {
  private:
   enum class Style { plain, title, dim, good, bad };
   struct Failure {
- std::string cause;
- int line;
-};
+    std::string cause;
+    int line;
+  };
 
   void line(Style style, const std::string& text);
   // A line that the digest leaves out: where the file is must not count.

@@ -66,12 +66,14 @@ std::string batches_text(const std::vector<BatchSummary>& batches) {
   if (batches.empty()) return "(empty)";
   const std::size_t first = batches.size() > line_batches_max ? batches.size() - newest : 0;
   std::string text = first > 0 ? "..." : "";
-  for (std::size_t i = first; i < batches.size(); ++i) text += (text.empty() ? "" : " ") + batch_text(batches[i]);
+  for (std::size_t i = first; i < batches.size(); ++i)
+    text += (text.empty() ? "" : " ") + batch_text(batches[i]);
   return text;
 }
 
 // By subject: its line, and for a partition the lines of its replicas.
-std::map<std::string, std::vector<std::string>> subject_lines(const ClusterState& state, const std::map<std::string, LogDetails>& logs) {
+std::map<std::string, std::vector<std::string>> subject_lines(
+    const ClusterState& state, const std::map<std::string, LogDetails>& logs) {
   std::map<std::string, std::vector<std::string>> lines;
   for (const minibroker::PartitionState& it : state.partitions) {
     if (minibroker::is_internal_topic(it.topic)) continue;
@@ -79,7 +81,8 @@ std::map<std::string, std::vector<std::string>> subject_lines(const ClusterState
     lines[name] = {partition_line(it)};
     if (const auto log = logs.find(name); log != logs.end())
       for (const ReplicaTail& replica : log->second.replicas)
-        lines[name].push_back(fmt::format("on broker {}: {}", replica.broker_id, batches_text(replica.batches)));
+        lines[name].push_back(
+            fmt::format("on broker {}: {}", replica.broker_id, batches_text(replica.batches)));
   }
   for (const minibroker::TransactionState& it : state.transactions)
     lines["transaction " + it.transactional_id] = {transaction_line(it)};
@@ -95,8 +98,10 @@ std::string partition_line(const minibroker::PartitionState& partition) {
   if (partition.leader_id < 0) return "no leader  " + in_sync;
   std::string line;
   if (partition.log_start_offset > 0) line += fmt::format("from {}  ", partition.log_start_offset);
-  line += fmt::format("{}  LSO {}  HW {}", batches_text(partition.batches), partition.last_stable_offset, partition.high_watermark);
-  if (partition.replicas.size() > 1) line += fmt::format("  leader {}  {}", partition.leader_id, in_sync);
+  line += fmt::format("{}  LSO {}  HW {}", batches_text(partition.batches),
+                      partition.last_stable_offset, partition.high_watermark);
+  if (partition.replicas.size() > 1)
+    line += fmt::format("  leader {}  {}", partition.leader_id, in_sync);
   return line;
 }
 
@@ -110,18 +115,23 @@ std::vector<std::string> StateLines::lines_for(const StateChanges& changes) {
   for (const auto& [name, texts] : changed) gone.erase(name);
   for (const minibroker::PartitionState& it : changes.changed.partitions) {
     const std::string name = fmt::format("{}-{}", it.topic, it.index);
-    if (it.log_end_offset == 0 && !last_.contains(name) && changed[name].size() <= 1) changed.erase(name);
+    if (it.log_end_offset == 0 && !last_.contains(name) && changed[name].size() <= 1)
+      changed.erase(name);
   }
-  std::erase_if(changed, [this](const auto& it) { return std::exchange(last_[it.first], it.second) == it.second; });
+  std::erase_if(changed, [this](const auto& it) {
+    return std::exchange(last_[it.first], it.second) == it.second;
+  });
   for (const auto& [name, texts] : gone) {
     const bool is_partition = name.find(' ') == std::string::npos;
-    if (last_.erase(name) != 0) changed[name] = {is_partition ? "(gone)" : "(in no coordinator's memory)"};
+    if (last_.erase(name) != 0)
+      changed[name] = {is_partition ? "(gone)" : "(in no coordinator's memory)"};
   }
   std::size_t width = 0;
   for (const auto& [name, texts] : changed) width = std::max(width, name.size());
   std::vector<std::string> lines;
   for (const auto& [name, texts] : changed)
-    for (const std::string& text : texts) lines.push_back(fmt::format("{:<{}}  {}", name, width, text));
+    for (const std::string& text : texts)
+      lines.push_back(fmt::format("{:<{}}  {}", name, width, text));
   return lines;
 }
 

@@ -18,7 +18,8 @@ void track_things(std::vector<Thing> now, std::vector<Thing> ClusterState::*kind
                   ClusterState& state, StateChanges& changes) {
   std::vector<Thing>& old = state.*kind;
   const auto [old_first, first] = std::mismatch(old.begin(), old.end(), now.begin(), now.end());
-  const auto [old_last, last] = std::mismatch(old.rbegin(), std::make_reverse_iterator(old_first), now.rbegin(), std::make_reverse_iterator(first));
+  const auto [old_last, last] = std::mismatch(old.rbegin(), std::make_reverse_iterator(old_first),
+                                              now.rbegin(), std::make_reverse_iterator(first));
   std::map<Key, const Thing*> unmatched;
   for (auto it = old_first; it != old_last.base(); ++it) unmatched[(*it).*key] = &*it;
   for (auto it = first; it != last.base(); ++it) {
@@ -56,7 +57,8 @@ std::size_t append_summaries(std::vector<BatchSummary> added, std::vector<BatchS
 }
 
 // Empty if the leader's log stands for all replicas.
-std::vector<ReplicaTail> differing_replicas(const minibroker::Cluster& cluster, const PartitionState& state) {
+std::vector<ReplicaTail> differing_replicas(const minibroker::Cluster& cluster,
+                                            const PartitionState& state) {
   std::map<int, const minibroker::PartitionLog*> logs;
   bool do_differ = false;
   for (const int id : state.replicas) {
@@ -79,16 +81,21 @@ StateChanges StateTracker::update(const minibroker::Cluster& cluster) {
   StalePartitions stale;
   for (const ChangedReplica& it : scanner_.scan(cluster)) stale[it.partition] |= it.is_rewritten;
   const std::int64_t version = cluster.world().controller().version();
-  if (std::exchange(metadata_version_, version) != version) update_metadata(cluster, stale, changes);
+  if (std::exchange(metadata_version_, version) != version)
+    update_metadata(cluster, stale, changes);
   for (const auto& [partition, is_rewritten] : stale)
     if (logs_.contains(partition)) update_log(cluster, partition, is_rewritten, changes);
-  track_things(cluster.brokers(), &ClusterState::brokers, &minibroker::BrokerState::id, state_, changes);
-  track_things(cluster.transactions(), &ClusterState::transactions, &minibroker::TransactionState::transactional_id, state_, changes);
-  track_things(cluster.groups(), &ClusterState::groups, &minibroker::GroupState::group_id, state_, changes);
+  track_things(cluster.brokers(), &ClusterState::brokers, &minibroker::BrokerState::id, state_,
+               changes);
+  track_things(cluster.transactions(), &ClusterState::transactions,
+               &minibroker::TransactionState::transactional_id, state_, changes);
+  track_things(cluster.groups(), &ClusterState::groups, &minibroker::GroupState::group_id, state_,
+               changes);
   return changes;
 }
 
-void StateTracker::update_metadata(const minibroker::Cluster& cluster, StalePartitions& stale, StateChanges& changes) {
+void StateTracker::update_metadata(const minibroker::Cluster& cluster, StalePartitions& stale,
+                                   StateChanges& changes) {
   std::vector<PartitionState> previous = std::exchange(state_.partitions, cluster.partitions(0));
   std::map<TopicPartition, TrackedLog> previous_logs = std::exchange(logs_, {});
   for (std::size_t i = 0; i < state_.partitions.size(); ++i) {
@@ -107,10 +114,12 @@ void StateTracker::update_metadata(const minibroker::Cluster& cluster, StalePart
     state.batches = std::move(batches);
     logs_[partition].open = std::move(known.mapped().open);
   }
-  for (const auto& [partition, log] : previous_logs) changes.gone.partitions.push_back(std::move(previous[log.index]));
+  for (const auto& [partition, log] : previous_logs)
+    changes.gone.partitions.push_back(std::move(previous[log.index]));
 }
 
-void StateTracker::update_log(const minibroker::Cluster& cluster, const TopicPartition& partition, bool is_rewritten, StateChanges& changes) {
+void StateTracker::update_log(const minibroker::Cluster& cluster, const TopicPartition& partition,
+                              bool is_rewritten, StateChanges& changes) {
   TrackedLog& log = logs_.at(partition);
   PartitionState& state = state_.partitions[log.index];
   std::vector<BatchSummary> batches = std::move(state.batches), replaced;
@@ -121,15 +130,22 @@ void StateTracker::update_log(const minibroker::Cluster& cluster, const TopicPar
   const std::int64_t known_end = is_rewritten ? 0 : state.log_end_offset;
   state = *cluster.partition(partition.topic, partition.partition, 0);
   std::size_t first = append_summaries(
-      cluster.partition(partition.topic, partition.partition, state.log_end_offset - known_end)->batches, batches, log.open);
-  if (is_rewritten) first = static_cast<std::size_t>(std::ranges::mismatch(batches, replaced).in1 - batches.begin());
+      cluster.partition(partition.topic, partition.partition, state.log_end_offset - known_end)
+          ->batches,
+      batches, log.open);
+  if (is_rewritten)
+    first =
+        static_cast<std::size_t>(std::ranges::mismatch(batches, replaced).in1 - batches.begin());
   if (!minibroker::is_internal_topic(partition.topic)) {
     LogDetails& details = changes.logs[to_string(partition)];
     details.batch_count = batches.size();
     details.changed_from = first == 0 ? 0 : batches[first - 1].last_offset + 1;
     details.replicas = differing_replicas(cluster, state);
-    first = batches.size() <= whole_log_batches_max ? 0 : std::min(first, batches.size() - line_batches_max - 1);
-    changes.changed.partitions.emplace_back(state).batches.assign(batches.begin() + static_cast<std::ptrdiff_t>(first), batches.end());
+    first = batches.size() <= whole_log_batches_max
+                ? 0
+                : std::min(first, batches.size() - line_batches_max - 1);
+    changes.changed.partitions.emplace_back(state).batches.assign(
+        batches.begin() + static_cast<std::ptrdiff_t>(first), batches.end());
   }
   state.batches = std::move(batches);
 }

@@ -23,8 +23,10 @@ class StateTracker {
   // The partitions to read, each with whether it has to be read from its start.
   using StalePartitions = std::map<TopicPartition, bool>;
 
-  void update_metadata(const minibroker::Cluster& cluster, StalePartitions& stale, StateChanges& changes);
-  void update_log(const minibroker::Cluster& cluster, const TopicPartition& partition, bool is_rewritten, StateChanges& changes);
+  void update_metadata(const minibroker::Cluster& cluster, StalePartitions& stale,
+                       StateChanges& changes);
+  void update_log(const minibroker::Cluster& cluster, const TopicPartition& partition,
+                  bool is_rewritten, StateChanges& changes);
 
   ClusterState state_;
   LogScanner scanner_;

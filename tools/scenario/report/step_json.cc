@@ -91,7 +91,8 @@ std::vector<std::string> settings_shown(const Scenario& scenario, const Variant&
   if (variant.fence == Fence::generation) settings["fence"] = "generation";
   for (const minibroker::TopicSettings& topic : scenario.topics) {
     for (const auto& [name, value] : topic.config) settings[topic.name + ": " + name] = value;
-    if (topic.replication_factor > 1) settings[topic.name + ": replicas"] = std::to_string(topic.replication_factor);
+    if (topic.replication_factor > 1)
+      settings[topic.name + ": replicas"] = std::to_string(topic.replication_factor);
   }
   std::vector<std::string> texts;
   texts.reserve(settings.size());
@@ -103,10 +104,14 @@ void add_messages(const Exchange& exchange, std::vector<TimelineEvent>& events) 
   constexpr std::string_view prefix = "broker-";
   const std::string api(protocol::to_string(exchange.key));
   const std::string actor = "client:" + exchange.actor;
-  const std::string broker = role_for(exchange.key) + ":" + exchange.host.substr(exchange.host.starts_with(prefix) ? prefix.size() : 0);
-  events.push_back({TimelineEvent::Kind::request, api, exchange.request, actor, broker, exchange.is_held ? "held" : ""});
+  const std::string broker =
+      role_for(exchange.key) + ":" +
+      exchange.host.substr(exchange.host.starts_with(prefix) ? prefix.size() : 0);
+  events.push_back({TimelineEvent::Kind::request, api, exchange.request, actor, broker,
+                    exchange.is_held ? "held" : ""});
   if (!exchange.answered) return;
-  events.push_back({TimelineEvent::Kind::response, api, exchange.answer, broker, actor, exchange.is_answer_lost ? "lost" : "",
+  events.push_back({TimelineEvent::Kind::response, api, exchange.answer, broker, actor,
+                    exchange.is_answer_lost ? "lost" : "",
                     exchange.error == protocol::ErrorCode::none ? "" : to_string(exchange.error)});
 }
 

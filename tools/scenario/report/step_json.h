@@ -9,9 +9,11 @@
 namespace fencepost::scenario {
 
 // Adds the fields that both have, apart from `changes`.
-void add_step_fields(const StepReport& step, const std::string& variant, nlohmann::ordered_json& json);
+void add_step_fields(const StepReport& step, const std::string& variant,
+                     nlohmann::ordered_json& json);
 // Adds the timeline, the premises and the question.
-void add_page_fields(const StepReport& step, const std::string& variant, nlohmann::ordered_json& json);
+void add_page_fields(const StepReport& step, const std::string& variant,
+                     nlohmann::ordered_json& json);
 // The settings that a variant runs with, as "name = value".
 std::vector<std::string> settings_shown(const Scenario& scenario, const Variant& variant);
 // Appends the request, and the response if there is one.

@@ -44,7 +44,8 @@ std::string arrow_line(const TimelineEvent& it) {
   const std::string shaft = it.fate.empty() ? "--" : "-(" + it.fate + ")-";
   if (it.kind == TimelineEvent::Kind::request)
     return fmt::format("{} {}> {}: {}", lane_name(it.lane), shaft, lane_name(it.to), it.label);
-  return fmt::format("{} <{} {}: {}", lane_name(it.to), shaft, lane_name(it.lane), it.error.empty() ? "response" : it.error);
+  return fmt::format("{} <{} {}: {}", lane_name(it.to), shaft, lane_name(it.lane),
+                     it.error.empty() ? "response" : it.error);
 }
 
 }  // namespace
@@ -55,21 +56,26 @@ std::string result_text(const Answer& answer) {
   const Node* records = answer.values.find("records");
   const Node* state = answer.values.find("state");
   if (const Node* target = answer.values.find("target"); target != nullptr && state != nullptr)
-    return fmt::format("recovers {} by reading up to offset {}", state->entries.empty() ? "nothing" : result_value(*state), target->text);
+    return fmt::format("recovers {} by reading up to offset {}",
+                       state->entries.empty() ? "nothing" : result_value(*state), target->text);
   if (records != nullptr && state != nullptr)
-    return "the application receives " + (records->items.empty() ? "no records" : result_value(*records));
+    return "the application receives " +
+           (records->items.empty() ? "no records" : result_value(*records));
   std::vector<std::string> parts;
   for (const Node::Entry& it : answer.values.entries) {
     std::string name = it.key == "aborted" ? "aborted transactions" : it.key;
     if (it.key == "open") name = "open transactions at offsets";
     std::ranges::replace(name, '_', ' ');
     parts.push_back(name + " " + result_value(it.value));
-    if (it.key == "offsets" && std::ranges::any_of(it.value.entries, [](const Node::Entry& entry) { return entry.value.text == "-1"; }))
+    if (it.key == "offsets" && std::ranges::any_of(it.value.entries, [](const Node::Entry& entry) {
+          return entry.value.text == "-1";
+        }))
       parts.back() += " (-1: no committed offset)";
   }
   if (parts.empty()) return "no error";
   const bool is_raw = answer.values.find("aborted") != nullptr;
-  return (is_raw ? "raw response, before the client filters it: " : "") + fencepost::join(parts, ", ");
+  return (is_raw ? "raw response, before the client filters it: " : "") +
+         fencepost::join(parts, ", ");
 }
 
 std::string expected_text(const Outcome& outcome) {
@@ -81,7 +87,8 @@ std::string expected_text(const Outcome& outcome) {
 
 std::string answer_side(const Exchange& exchange) {
   if (exchange.is_held && !exchange.answered) return "(held)";
-  if (exchange.is_answer_lost) return exchange.answer.empty() ? "(no answer)" : exchange.answer + " (lost)";
+  if (exchange.is_answer_lost)
+    return exchange.answer.empty() ? "(no answer)" : exchange.answer + " (lost)";
   return exchange.answer.empty() ? "(no answer)" : exchange.answer;
 }
 
@@ -106,8 +113,9 @@ std::vector<std::string> exchange_table(const std::vector<Exchange>& exchanges) 
   std::vector<std::string> lines;
   lines.reserve(rows.size());
   for (const Row& row : rows)
-    lines.push_back(fmt::format("{:<{}}  {:<{}}  -> {}{}", row.api, api_width, row.request, request_width, row.answer,
-                                 row.times > 1 ? fmt::format("  ({} times)", row.times) : ""));
+    lines.push_back(fmt::format("{:<{}}  {:<{}}  -> {}{}", row.api, api_width, row.request,
+                                request_width, row.answer,
+                                row.times > 1 ? fmt::format("  ({} times)", row.times) : ""));
   return lines;
 }
 
@@ -129,7 +137,8 @@ std::string exchange_summary(const std::vector<Exchange>& exchanges) {
   return fencepost::join(names, ", ");
 }
 
-std::vector<std::string> timeline_lines(const std::vector<TimelineEvent>& events, bool has_messages) {
+std::vector<std::string> timeline_lines(const std::vector<TimelineEvent>& events,
+                                        bool has_messages) {
   std::vector<std::string> lines;
   for (const TimelineEvent& it : events) {
     const bool is_detail = it.is_message() || it.is_minor;

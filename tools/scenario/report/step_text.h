@@ -23,6 +23,7 @@ std::vector<std::string> exchange_table(const std::vector<Exchange>& exchanges);
 // "ListOffsets x2, Fetch": the APIs, with errors and faults.
 std::string exchange_summary(const std::vector<Exchange>& exchanges);
 // What happened inside the cluster. Without messages, it omits what the state lines say too.
-std::vector<std::string> timeline_lines(const std::vector<TimelineEvent>& events, bool has_messages);
+std::vector<std::string> timeline_lines(const std::vector<TimelineEvent>& events,
+                                        bool has_messages);
 
 }  // namespace fencepost::scenario

@@ -79,7 +79,9 @@ Json changes_json(const StateChanges& changes, std::size_t batches_max) {
   ClusterState changed = changes.changed;
   for (minibroker::PartitionState& partition : changed.partitions)
     if (const LogDetails& log = changes.logs.at(name_of(partition)); log.batch_count > batches_max)
-      std::erase_if(partition.batches, [&log](const minibroker::BatchSummary& it) { return it.base_offset < log.changed_from; });
+      std::erase_if(partition.batches, [&log](const minibroker::BatchSummary& it) {
+        return it.base_offset < log.changed_from;
+      });
   Json json = changes_between(changes.gone, changed);
   for (const auto& [name, log] : changes.logs)
     if (log.batch_count > batches_max) json["partitions"][name]["batches_from"] = log.changed_from;

@@ -5,7 +5,8 @@
 namespace fencepost::scenario {
 
 nlohmann::ordered_json timeline_json(const std::vector<TimelineEvent>& events) {
-  constexpr std::array kinds{"request", "response", "notice", "broker", "partition", "log", "group"};
+  constexpr std::array kinds{"request",   "response", "notice", "broker",
+                             "partition", "log",      "group"};
   auto list = nlohmann::ordered_json::array();
   for (const TimelineEvent& it : events) {
     nlohmann::ordered_json& json = list.emplace_back();

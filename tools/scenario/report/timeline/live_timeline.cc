@@ -45,7 +45,8 @@ class LiveTimeline : public minibroker::server::TimelineSource {
     }
     json += "\"steps\":[";
     for (const Segment& segment : segments_)
-      for (auto i = static_cast<std::size_t>(std::max<std::int64_t>(number - segment.after, 0)); i < segment.steps.size(); ++i)
+      for (auto i = static_cast<std::size_t>(std::max<std::int64_t>(number - segment.after, 0));
+           i < segment.steps.size(); ++i)
         json.append(json.back() == '[' ? "" : ",").append(segment.steps[i]);
     return json + "]}";
   }
@@ -63,7 +64,8 @@ class LiveTimeline : public minibroker::server::TimelineSource {
     if (event.kind == TimelineEvent::Kind::request && event.lane.starts_with("client:")) end_step();
     if (now - step_start_ > milliseconds(100)) end_step();
     // A message is recorded after all earlier changes, so the cluster is as the steps describe it.
-    if (events_.empty() && event.is_message() && segments_.back().bytes > bytes_max_ / 2) start_segment();
+    if (events_.empty() && event.is_message() && segments_.back().bytes > bytes_max_ / 2)
+      start_segment();
     if (events_.empty()) step_start_ = now;
     events_.push_back(std::move(event));
   }
@@ -76,7 +78,8 @@ class LiveTimeline : public minibroker::server::TimelineSource {
   void end_step() {
     if (events_.empty()) return;
     Segment& segment = segments_.back();
-    segment.steps.push_back(minibroker::server::to_text({{"step", ++newest_},
+    segment.steps.push_back(
+        minibroker::server::to_text({{"step", ++newest_},
                                      {"started_ms", to_milliseconds(step_start_ - start_)},
                                      {"timeline", timeline_json(events_)}}));
     segment.bytes += segment.steps.back().size();

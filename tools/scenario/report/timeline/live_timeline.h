@@ -8,7 +8,9 @@
 
 namespace fencepost::scenario {
 
-// Keeps between `bytes_max` / 2 and about `bytes_max` of the newest steps, and the state before them.
-std::shared_ptr<minibroker::server::TimelineSource> make_live_timeline(std::size_t bytes_max = 8U << 20U);
+// Keeps between `bytes_max` / 2 and about `bytes_max` of the newest steps, and the state before
+// them.
+std::shared_ptr<minibroker::server::TimelineSource> make_live_timeline(
+    std::size_t bytes_max = 8U << 20U);
 
 }  // namespace fencepost::scenario

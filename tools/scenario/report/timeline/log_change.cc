@@ -57,7 +57,8 @@ void add_coordinator_entries(const protocol::RecordBatchView& batch, Json& entri
     if (!values) continue;
     entry["producer"] = values->producer_id;
     entry["epoch"] = values->producer_epoch;
-    for (const TopicPartition& it : values->partitions) entry["partitions"].push_back(to_string(it));
+    for (const TopicPartition& it : values->partitions)
+      entry["partitions"].push_back(to_string(it));
   }
 }
 
@@ -90,8 +91,9 @@ void add_batch_entry(const protocol::RecordBatchView& batch, const TopicPartitio
   if (minibroker::is_internal_topic(partition.topic)) return;
   event.is_minor = true;
   event.label = "Append to " + to_string(partition);
-  event.text = fmt::format("The leader of {} appends {} record{} at offset {}.", to_string(partition),
-                           header.record_count, header.record_count == 1 ? "" : "s", header.base_offset);
+  event.text =
+      fmt::format("The leader of {} appends {} record{} at offset {}.", to_string(partition),
+                  header.record_count, header.record_count == 1 ? "" : "s", header.base_offset);
   const auto records = batch.records();
   if (!records) return;
   for (std::size_t i = 0; i < std::min(records->size(), batch_records_max); ++i)
@@ -106,7 +108,8 @@ void describe_rewrite(const ChangedReplica& changed, TimelineEvent& event) {
   event.is_minor = false;
   if (end < changed.previous_end) {
     event.label = name + " truncated";
-    event.text = fmt::format("Broker {} loses everything in {} from offset {} on.", changed.broker_id, name, end);
+    event.text = fmt::format("Broker {} loses everything in {} from offset {} on.",
+                             changed.broker_id, name, end);
   } else {
     event.label = name + " cleaned";
     event.text = fmt::format("Broker {} removes records from {}.", changed.broker_id, name);
@@ -123,7 +126,8 @@ TimelineEvent log_change(const ChangedReplica& changed, bool is_leader) {
   const minibroker::BatchStore& batches = log.batches();
   const std::string& topic = changed.partition.topic;
   const bool is_coordinator_log = topic == minibroker::transaction_state_topic;
-  const std::size_t first = batches.find(changed.is_rewritten ? log.log_start_offset() : changed.previous_end);
+  const std::size_t first =
+      batches.find(changed.is_rewritten ? log.log_start_offset() : changed.previous_end);
   const std::size_t count = std::min(batches.size() - first, event_batches_max);
   Json entries = Json::array();
   for (std::size_t i = batches.size() - count; i < batches.size(); ++i) {
@@ -143,7 +147,8 @@ TimelineEvent log_change(const ChangedReplica& changed, bool is_leader) {
   if (changed.is_rewritten) describe_rewrite(changed, event);
   const char* role = topic == minibroker::consumer_offsets_topic ? "groups" : "leader";
   if (is_coordinator_log) role = "transactions";
-  if (!event.label.empty()) event.lane = fmt::format("{}:{}", is_leader ? role : "broker", changed.broker_id);
+  if (!event.label.empty())
+    event.lane = fmt::format("{}:{}", is_leader ? role : "broker", changed.broker_id);
   return event;
 }
 

@@ -25,12 +25,14 @@ std::string fate_name(Delivery delivery) {
 }
 
 bool is_lookup_api(ApiKey key) {
-  return key == ApiKey::api_versions || key == ApiKey::metadata || key == ApiKey::find_coordinator ||
-         key == ApiKey::sasl_handshake || key == ApiKey::sasl_authenticate;
+  return key == ApiKey::api_versions || key == ApiKey::metadata ||
+         key == ApiKey::find_coordinator || key == ApiKey::sasl_handshake ||
+         key == ApiKey::sasl_authenticate;
 }
 
 bool is_polled_api(ApiKey key) {
-  return key == ApiKey::fetch || key == ApiKey::heartbeat || key == ApiKey::consumer_group_heartbeat;
+  return key == ApiKey::fetch || key == ApiKey::heartbeat ||
+         key == ApiKey::consumer_group_heartbeat;
 }
 
 // The role in which a broker sends a request to another.
@@ -70,8 +72,6 @@ void MessageRecorder::on_request(const minibroker::sim::Message& message,
   if (is_replication && delivery == Delivery::lost) return;
   if (pending_.size() >= remembered_requests_max) pending_.erase(pending_.begin());
   Pending& pending = pending_[{message.connection, message.correlation_id}];
-  // An injected error travels on as an ApiVersions request, and its response is the original's.
-  if (key == ApiKey::api_versions && pending.key != key) return;
   pending.key = key;
   pending.version = header->request_api_version;
   pending.is_routine = is_replication || is_lookup_api(key);
@@ -80,7 +80,10 @@ void MessageRecorder::on_request(const minibroker::sim::Message& message,
   if (frame.size() > decoded_frame_bytes_max)
     event.text = fmt::format("{} bytes", frame.size());
   else if (!pending.is_routine)
-    event.text = clipped(request_text(key, pending.version, frame.slice(reader.offset(), reader.remaining()), topic_names()), message_text_max);
+    event.text =
+        clipped(request_text(key, pending.version, frame.slice(reader.offset(), reader.remaining()),
+                             topic_names()),
+                message_text_max);
   event.lane = is_from_broker ? fmt::format("{}:{}", sending_role(key, event.text), from.broker_id)
                               : "client:" + clipped(from.client_id, message_text_max);
   event.to = fmt::format("{}:{}", role_for(key), message.to_broker);
@@ -89,7 +92,9 @@ void MessageRecorder::on_request(const minibroker::sim::Message& message,
   if (pending.is_shown) sink_(event);
 }
 
-void MessageRecorder::describe_response(const Pending& pending, const minibroker::sim::Message& message, TimelineEvent& event) {
+void MessageRecorder::describe_response(const Pending& pending,
+                                        const minibroker::sim::Message& message,
+                                        TimelineEvent& event) {
   if (message.kind == minibroker::sim::MessageKind::close) {
     event.text = event.error = "connection closed";
     return;
@@ -101,9 +106,12 @@ void MessageRecorder::describe_response(const Pending& pending, const minibroker
   const SharedBytes frame = message.frame.flatten();
   protocol::Reader reader(frame);
   protocol::ResponseHeader header;
-  const auto version = protocol::response_header_version(*protocol::find_api(pending.key), pending.version);
+  const auto version =
+      protocol::response_header_version(*protocol::find_api(pending.key), pending.version);
   if (!protocol::Codec<protocol::ResponseHeader>::decode(reader, version, header)) return;
-  const ShownAnswer shown = shown_answer(pending.key, pending.version, frame.slice(reader.offset(), reader.remaining()), topic_names());
+  const ShownAnswer shown =
+      shown_answer(pending.key, pending.version, frame.slice(reader.offset(), reader.remaining()),
+                   topic_names());
   event.text = clipped(shown.text, message_text_max);
   if (shown.error != protocol::ErrorCode::none) event.error = to_string(shown.error);
 }
@@ -111,8 +119,9 @@ void MessageRecorder::describe_response(const Pending& pending, const minibroker
 void MessageRecorder::on_response(const minibroker::sim::Message& message, Delivery delivery) {
   const bool is_close = message.kind == minibroker::sim::MessageKind::close;
   // A close that answers no particular request ends the oldest one of its connection.
-  const auto found = is_close && message.correlation_id == 0 ? pending_.lower_bound({message.connection, 0})
-                              : pending_.find({message.connection, message.correlation_id});
+  const auto found = is_close && message.correlation_id == 0
+                         ? pending_.lower_bound({message.connection, 0})
+                         : pending_.find({message.connection, message.correlation_id});
   if (found == pending_.end() || found->first.first != message.connection) return;
   const Pending pending = found->second;
   if (delivery == Delivery::held)
@@ -122,7 +131,12 @@ void MessageRecorder::on_response(const minibroker::sim::Message& message, Deliv
   const bool is_optional = !pending.is_shown && delivery == Delivery::delivered;
   if (is_optional && pending.is_routine) return;
   const TimelineEvent& request = pending.request;
-  TimelineEvent event{TimelineEvent::Kind::response, request.label, "", request.to, request.lane, fate_name(delivery)};
+  TimelineEvent event{TimelineEvent::Kind::response,
+                      request.label,
+                      "",
+                      request.to,
+                      request.lane,
+                      fate_name(delivery)};
   describe_response(pending, message, event);
   if (is_optional) {
     if (polls_.size() >= remembered_requests_max) polls_.clear();

@@ -37,7 +37,8 @@ class MessageRecorder {
   };
 
   const TopicNames& topic_names();
-  void describe_response(const Pending& pending, const minibroker::sim::Message& message, TimelineEvent& event);
+  void describe_response(const Pending& pending, const minibroker::sim::Message& message,
+                         TimelineEvent& event);
 
   const minibroker::Cluster& cluster_;
   TimelineSink sink_;

@@ -2,14 +2,16 @@
 
 namespace fencepost::scenario {
 
-TimelineRecorder::TimelineRecorder(const minibroker::Cluster& cluster, bool has_messages, TimelineSink sink)
+TimelineRecorder::TimelineRecorder(const minibroker::Cluster& cluster, bool has_messages,
+                                   TimelineSink sink)
     : has_messages_(has_messages),
       sink_(std::move(sink)),
       state_(cluster, sink_),
       messages_(cluster, [this](TimelineEvent event) { emit_after_changes(std::move(event)); }) {}
 
-void TimelineRecorder::on_message(const minibroker::sim::Message& message, const minibroker::sim::Party& from,
-                                  const minibroker::sim::Party&, minibroker::sim::Delivery delivery) {
+void TimelineRecorder::on_message(const minibroker::sim::Message& message,
+                                  const minibroker::sim::Party& from, const minibroker::sim::Party&,
+                                  minibroker::sim::Delivery delivery) {
   if (!has_messages_) return;
   if (message.kind == minibroker::sim::MessageKind::request)
     messages_.on_request(message, from, delivery);

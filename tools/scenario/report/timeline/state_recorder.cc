@@ -33,7 +33,8 @@ std::pair<std::string, std::string> describe_group(const GroupState& old, const 
   if (const std::string it = offsets_only_in(now, old, true); !it.empty())
     return {"Offsets staged", name + " stages the offset " + it + " until the transaction ends."};
   if (const std::string it = offsets_only_in(old, now, true); !it.empty())
-    return {"Staged offsets cleared", name + " no longer stages " + it + ". Its committed offsets are unchanged."};
+    return {"Staged offsets cleared",
+            name + " no longer stages " + it + ". Its committed offsets are unchanged."};
   if (now.state == old.state && now.generation == old.generation) return {};
   if (old.state.empty() && now.members.empty()) return {};
   return {now.state, fmt::format("{} is {} in generation {}.", name, now.state, now.generation)};
@@ -81,17 +82,22 @@ void StateRecorder::scan_partition(const TopicPartition& partition) {
   TimelineEvent event{.kind = TimelineEvent::Kind::partition, .key = to_string(partition)};
   nlohmann::ordered_json& known = partitions_[partition];
   if (const auto* image = cluster_.world().controller().find_partition(partition)) {
-    event.value = {{"leader", image->leader_id}, {"replicas", image->replicas}, {"in_sync", image->in_sync_replicas}};
-    const std::string leader = image->leader_id < 0 ? "no leader" : fmt::format("leader {}", image->leader_id);
+    event.value = {{"leader", image->leader_id},
+                   {"replicas", image->replicas},
+                   {"in_sync", image->in_sync_replicas}};
+    const std::string leader =
+        image->leader_id < 0 ? "no leader" : fmt::format("leader {}", image->leader_id);
     const bool has_same_leader = !known.is_null() && known["leader"] == image->leader_id;
     event.label = event.key + ": " + (has_same_leader ? "new ISR" : leader);
-    event.text = fmt::format("{} has {} and the in-sync replicas [{}].", event.key, leader, fmt::join(image->in_sync_replicas, ", "));
+    event.text = fmt::format("{} has {} and the in-sync replicas [{}].", event.key, leader,
+                             fmt::join(image->in_sync_replicas, ", "));
   } else {
     event.label = event.key + " deleted";
     event.text = event.key + " is deleted.";
   }
   if (known == event.value) return;
-  if (known.is_null() || minibroker::is_internal_topic(partition.topic)) event.label = event.text = "";
+  if (known.is_null() || minibroker::is_internal_topic(partition.topic))
+    event.label = event.text = "";
   known = event.value;
   emit(std::move(event));
 }
@@ -108,7 +114,8 @@ void StateRecorder::scan_logs() {
 
 int StateRecorder::group_coordinator(const std::string& group_id) const {
   const auto* image = cluster_.world().controller().find_partition(
-      {minibroker::consumer_offsets_topic, cluster_.coordinator_partition(protocol::CoordinatorType::group, group_id)});
+      {minibroker::consumer_offsets_topic,
+       cluster_.coordinator_partition(protocol::CoordinatorType::group, group_id)});
   return image == nullptr ? -1 : image->leader_id;
 }
 
@@ -122,8 +129,10 @@ void StateRecorder::scan_groups() {
     const int id = group_coordinator(name);
     const int index = cluster_.coordinator_partition(protocol::CoordinatorType::group, name);
     if (id >= 0 && cluster_.world().broker(id).groups().has_loaded(index))
-      emit({.kind = TimelineEvent::Kind::group, .label = "Group " + name + " gone",
-            .text = "Group " + name + " no longer exists.", .key = name});
+      emit({.kind = TimelineEvent::Kind::group,
+            .label = "Group " + name + " gone",
+            .text = "Group " + name + " no longer exists.",
+            .key = name});
     else
       (now[name] = old).state = unavailable_group;
   }
@@ -133,7 +142,8 @@ void StateRecorder::scan_groups() {
     TimelineEvent event{.kind = TimelineEvent::Kind::group, .key = name};
     std::tie(event.label, event.text) = describe_group(old, group);
     event.is_minor = event.label == group.state;
-    if (group.state != unavailable_group) event.lane = fmt::format("groups:{}", group_coordinator(name));
+    if (group.state != unavailable_group)
+      event.lane = fmt::format("groups:{}", group_coordinator(name));
     event.value = minibroker::server::to_json(group);
     emit(std::move(event));
   }
