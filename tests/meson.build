@@ -31,6 +31,7 @@ subdir('fencing')
 subdir('tools')
 subdir('bench')
 subdir('interop')
+subdir('grade')
 subdir('crash')
 subdir('packages')
 

@@ -17,6 +17,7 @@
 #include "tools/commands/encode.h"
 #include "tools/commands/exit_code.h"
 #include "tools/commands/explore.h"
+#include "tools/commands/grade.h"
 #include "tools/commands/labs.h"
 #include "tools/commands/probe.h"
 #include "tools/commands/recover.h"
@@ -63,6 +64,7 @@ int main(int argc, char** argv) {
   add_run(app, exit_code);
   add_labs(app, exit_code);
   add_explore(app, exit_code);
+  add_grade(app, exit_code);
   add_serve(app, exit_code);
   add_decode(app, exit_code);
   add_encode(app, exit_code);

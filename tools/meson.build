@@ -44,6 +44,8 @@ wire_lib = static_library('wire', wire_sources, dependencies: wire_dependencies)
 wire = declare_dependency(link_with: wire_lib, dependencies: wire_dependencies)
 
 subdir('kafka')
+subdir('grade')
+subdir('engine')
 subdir('page')
 subdir('labs')
 
@@ -76,6 +78,7 @@ tools_sources = files(
   'commands/conform_failures.cc',
   'commands/topic_cleaner.cc',
   'commands/explore_table.cc',
+  'commands/grade.cc',
   'main.cc',
   'commands/probe.cc',
   'commands/recover.cc',
@@ -102,4 +105,4 @@ tools_sources = files(
   'torture/simulated.cc',
   'commands/labs.cc',
 )
-tools_dependencies = [client, fencing_example, torture_parts, minibroker_server, conform, labs, page, real_kafka, scenario, tables, wire, dependency('fmt'), dependency('CLI11')]
+tools_dependencies = [client, fencing_example, torture_parts, minibroker_server, conform, grade_batch, labs, page, real_kafka, scenario, tables, wire, dependency('fmt'), dependency('CLI11')]

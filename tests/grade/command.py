@@ -1,0 +1,122 @@
+#!/usr/bin/env python3
+"""Uses `fencepost grade` as a lecturer does, and runs the self-test of every exercise.
+
+usage: command.py FENCEPOST [SANITIZER]
+"""
+
+import csv
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from typing import Any
+
+EXERCISES = Path(__file__).resolve().parents[2] / "scenarios/exercises"
+PREDICT = EXERCISES / "skip-an-open-transaction"
+REPAIR = EXERCISES / "offsets-in-the-transaction"
+FENCEPOST = Path(sys.argv[1]).resolve()
+IS_SANITIZED = sys.argv[2:] not in ([], ["none"])
+
+
+def grade(*arguments: str | Path, code: int = 1) -> str:
+    command = [FENCEPOST, "grade", *arguments]
+    result = subprocess.run(command, capture_output=True, encoding="utf-8", check=False)
+    assert result.returncode == code, result.stdout + result.stderr
+    return result.stderr if code == 2 else result.stdout
+
+
+def results(*arguments: str | Path) -> list[Any]:
+    return [json.loads(line) for line in grade(*arguments, "--json").splitlines()]
+
+
+def write_endless_repair() -> Path:
+    """Obeys the rules, but has far too many schedules."""
+    text = (EXERCISES / "single-writer/solution.yaml").read_text()
+    for offset in range(200):
+        for actor in ["Old", "New"]:
+            text += f"  - {actor}.offset_commit: {{group: {actor}{offset}, offsets: {{in-0: 0}}}}\n"
+    Path("endless.yaml").write_text(text)
+    return EXERCISES / "single-writer"
+
+
+class Grade(unittest.TestCase):
+    def setUp(self) -> None:
+        os.chdir(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def test_solutions_pass_and_starters_and_cheats_fail(self) -> None:
+        folders = sorted(file.parent for file in EXERCISES.glob("*/exercise.yaml"))
+        assert len(folders) >= 15
+        # Searches are slow under a sanitizer, so it gets one exercise of each kind.
+        for folder in [PREDICT, REPAIR, EXERCISES / "lose-the-decision"] if IS_SANITIZED else folders:
+            with self.subTest(folder.name):
+                assert "/cheats/" in grade(folder, "--self-test", "--timeout", "5m", code=0)
+                assert (folder / "solution.md").read_text()
+
+    def test_the_self_test_notices_a_cheat_that_passes_or_does_not_parse(self) -> None:
+        shutil.copytree(PREDICT, "mine")
+        shutil.copy("mine/solution.yaml", "mine/cheats/works.yaml")
+        Path("mine/cheats/typo.yaml").write_text("answers: [")
+        assert grade("mine", "--self-test").count("NOT AS EXPECTED") == 2
+
+    def test_a_failure_is_explained(self) -> None:
+        output = grade(REPAIR, REPAIR / "starter.yaml", REPAIR / "cheats/commit-offset-zero.yaml")
+        assert "committed_offsets_never_lead_snapshots: group g has committed" in output
+        assert "4  P.offset_commit" in output
+        assert "got {offsets: {in-0: 0}} instead of {offsets: {in-0: 100}}" in output
+        assert "txn_offset_commit (group, offsets)" in grade(REPAIR, "--task", code=0)
+
+    def test_broken_submissions_fail_alone(self) -> None:
+        Path("class/z").mkdir(parents=True)
+        Path("nothing").mkdir()
+        broken = [b"", b"\xff\x01", b"[" * 9000, b"#" * 70000, b"a: &a [*a]", b"answers: {x: 1}"]
+        for number, data in enumerate(broken):
+            Path(f"class/{number}.yaml").write_bytes(data)
+        os.mkfifo("class/pipe.yaml")
+        Path("class/link.yaml").symlink_to(PREDICT / "solution.yaml")
+        solution = (PREDICT / "solution.yaml").read_text()
+        for encoding in ["utf-8-sig", "utf-16"]:
+            Path(f"class/z/{encoding}.YML").write_text(solution, encoding, newline="\r\n")
+        rows = results(PREDICT, "missing.yaml", "nothing", "class")
+        marks = [(row["status"], row["score"], row["score_max"]) for row in rows]
+        assert marks == [("invalid", 0, 5)] * 10 + [("passed", 5, 5)] * 2, rows
+        assert results(PREDICT, "missing.yaml", "nothing", "class", "--jobs", "3") == rows
+
+    def test_an_endless_submission_fails_alone(self) -> None:
+        exercise = write_endless_repair()
+        endless, other = results(exercise, "endless.yaml", "missing.yaml", "--timeout", "1")
+        assert (endless["status"], other["status"]) == ("limit", "invalid")
+        assert "1 s of processor time" in endless["findings"][0]["message"]
+
+    @unittest.skipIf(IS_SANITIZED, "the sanitizer reserves its memory in advance")
+    def test_memory_is_limited(self) -> None:
+        assert "1 MiB of memory" in grade(write_endless_repair(), "endless.yaml", "--memory", "1")
+
+    def test_submitted_text_stays_text(self) -> None:
+        name = '=1+1,"é"\n.yaml'
+        Path(name).write_text('answers: {high_watermark: 3, skipper: "\\e[2J\\n;=2+2"}')
+        assert "\x1b" not in grade(f"{PREDICT}/", name, "--csv", "marks.csv")
+        text = Path("marks.csv").read_text("utf-8")
+        (row,) = csv.DictReader(text.splitlines())
+        assert row["submission"] == '\'=1+1,"é"\\n.yaml'
+        assert (row["exercise"], row["status"], row["score"]) == (PREDICT.name, "failed", "1")
+        assert "\\x1b[2J\\n;'=2+2" in row["feedback"]
+        assert grade(PREDICT, name, "--csv", "-") == text
+        assert results(PREDICT, name)[0]["submission"] == name
+
+    def test_a_wrong_command_line_loses_nothing(self) -> None:
+        for name in ["a.yaml", "a.txt"]:
+            Path(name).write_text("mine")
+            assert "refusing" in grade(PREDICT, "--csv", name, "b.yaml", code=2)
+            assert Path(name).read_text() == "mine"
+        assert "cannot write" in grade(PREDICT, "a.yaml", "--csv", "no/marks.csv", code=2)
+        assert "not an exercise" in grade("a.yaml", PREDICT, code=2)
+        assert "at least one submission" in grade(PREDICT, code=2)
+        assert "--timeout" in grade(PREDICT, "a.yaml", "--timeout", "0s", code=2)
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1])

@@ -1,0 +1,10 @@
+// `fencepost grade`: grades the submissions to one exercise.
+#pragma once
+
+#include <CLI/CLI.hpp>
+
+namespace fencepost::tools {
+
+void add_grade(CLI::App& app, int& exit_code);
+
+}  // namespace fencepost::tools
