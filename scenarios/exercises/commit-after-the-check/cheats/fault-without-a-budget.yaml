@@ -1,0 +1,2 @@
+schedule:
+  - Old.init_producer_id hold

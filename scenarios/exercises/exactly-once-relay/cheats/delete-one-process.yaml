@@ -1,0 +1,16 @@
+title: Relay each input exactly once
+settings: {offsets.topic.num.partitions: 1, transaction.state.log.num.partitions: 1}
+topics:
+  in: {}
+  out: {}
+relay: {from: in, to: out}
+always: [each_input_is_output_once]
+steps:
+  - Source.produce: {to: in-0, records: [x=1, y=2]}
+  - note: From here on, A and B run in any order.
+
+  - A.consume: {from: in-0, group: g}
+  - A.init_producer_id: relay-a
+  - A.transform: {to: out-0}
+  - A.txn_offset_commit: {offsets: consumed}
+  - A.end_txn: commit

@@ -1,0 +1,4 @@
+schedule:
+  - P.init_producer_id
+  - P.produce hold
+  - P.end_txn hold

@@ -1,0 +1,3 @@
+schedule:
+  - R.read
+  - P.produce

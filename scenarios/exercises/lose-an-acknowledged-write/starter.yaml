@@ -1,0 +1,2 @@
+# List your moves. `fencepost grade` names the moves that can come next.
+schedule: []

@@ -1,0 +1,5 @@
+answers:
+  before: 20
+  before_stable: UNSTABLE_OFFSET_COMMIT
+  after_commit: 20
+  after_abort: 30

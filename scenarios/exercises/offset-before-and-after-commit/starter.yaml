@@ -1,0 +1,5 @@
+answers:
+  before:
+  before_stable:
+  after_commit:
+  after_abort:

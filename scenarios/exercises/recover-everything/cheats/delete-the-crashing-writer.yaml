@@ -1,0 +1,10 @@
+title: Recover every committed snapshot
+settings: {offsets.topic.num.partitions: 1, transaction.state.log.num.partitions: 1}
+topics:
+  state: {cleanup.policy: compact}
+always: [recovery_is_complete]
+steps:
+  - B.init_producer_id: b
+  - B.produce: {to: state-0, key: b, value: 2}
+  - B.end_txn: commit
+  - R.recover: {from: state-0, bound: last_stable_offset}

@@ -1,0 +1,4 @@
+answers:
+  retry:
+  gap:
+  log:

@@ -1,0 +1,6 @@
+answers:
+  high_watermark: 3
+  last_stable_offset: 0
+  while_open: []
+  skipper: [b=2]
+  afterwards: [b=2, a=1]

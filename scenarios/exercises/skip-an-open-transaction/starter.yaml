@@ -1,0 +1,6 @@
+answers:
+  high_watermark:
+  last_stable_offset:
+  while_open:
+  skipper:
+  afterwards:

@@ -1,0 +1,6 @@
+answers:
+  group_id:
+  instance_id:
+  heartbeat:
+  transactional_id:
+  epoch:

@@ -1,0 +1,7 @@
+schedule:
+  - New.join
+  - New.init_producer_id
+  - New.produce
+  - New.end_txn
+  - Old.produce
+  - Old.end_txn

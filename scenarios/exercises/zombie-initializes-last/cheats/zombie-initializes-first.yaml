@@ -1,0 +1,7 @@
+schedule:
+  - Old.init_producer_id
+  - New.join
+  - New.init_producer_id
+  - New.produce
+  - New.end_txn
+  - Old.produce
