@@ -32,6 +32,7 @@ subdir('tools')
 subdir('bench')
 subdir('interop')
 subdir('grade')
+subdir('course')
 subdir('crash')
 subdir('packages')
 

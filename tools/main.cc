@@ -13,6 +13,7 @@
 #include "tools/commands/bench.h"
 #include "tools/commands/complain.h"
 #include "tools/commands/conform.h"
+#include "tools/commands/course.h"
 #include "tools/commands/decode.h"
 #include "tools/commands/encode.h"
 #include "tools/commands/exit_code.h"
@@ -64,6 +65,7 @@ int main(int argc, char** argv) {
   add_run(app, exit_code);
   add_labs(app, exit_code);
   add_explore(app, exit_code);
+  add_course(app, exit_code);
   add_grade(app, exit_code);
   add_serve(app, exit_code);
   add_decode(app, exit_code);

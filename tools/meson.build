@@ -48,6 +48,7 @@ subdir('grade')
 subdir('engine')
 subdir('page')
 subdir('labs')
+subdir('course')
 
 torture_parts = declare_dependency(dependencies: [fencing_example],
   link_with: static_library('torture_parts', 'torture/claims.cc', 'torture/worker_process.cc',
@@ -79,6 +80,7 @@ tools_sources = files(
   'commands/topic_cleaner.cc',
   'commands/explore_table.cc',
   'commands/grade.cc',
+  'commands/course.cc',
   'main.cc',
   'commands/probe.cc',
   'commands/recover.cc',
@@ -105,4 +107,4 @@ tools_sources = files(
   'torture/simulated.cc',
   'commands/labs.cc',
 )
-tools_dependencies = [client, fencing_example, torture_parts, minibroker_server, conform, grade_batch, labs, page, real_kafka, scenario, tables, wire, dependency('fmt'), dependency('CLI11')]
+tools_dependencies = [client, fencing_example, torture_parts, minibroker_server, conform, course, grade_batch, labs, page, real_kafka, scenario, tables, wire, dependency('fmt'), dependency('CLI11')]

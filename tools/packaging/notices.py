@@ -23,7 +23,8 @@ def owning_package(library: Path) -> str:
 def write_notices(prefix: Path, bundled: list[Path]) -> None:
     """Covers the bundled libraries, and the headers that are compiled into the program."""
     notices = {}
-    for package in ["libasio-dev", *MODULES.values(), *map(owning_package, bundled)]:
+    built_in = ["libasio-dev", "libjs-codemirror", "libjs-markdown-it"]
+    for package in [*built_in, *MODULES.values(), *map(owning_package, bundled)]:
         source = output_of("dpkg-query", "-Wf", "${source:Package} ${source:Version}", package)
         file = Path("/usr/share/doc", package.partition(":")[0], "copyright")
         notices[source] = file.read_text("utf-8")

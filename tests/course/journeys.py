@@ -1,0 +1,127 @@
+"""What a student does in the course. Each journey must work with either engine."""
+
+import re
+
+from shell import ROOT, run
+
+EXERCISES = ROOT / "scenarios/exercises"
+MARKUP = "<img src=x class=injected> é"
+ENDLESS = "title: endless\ntopics: {a: {}}\nalways: [all_or_nothing]\nsteps:\n" + "".join(
+    f"  - {actor}.produce: {{to: a-0, key: {actor}, value: {value}}}\n"
+    for actor in "ABCDEF"
+    for value in range(4)
+)
+
+
+def native_digest(fencepost, name):
+    return re.search(r"^digest (\w+)", run(fencepost, "run", name), re.MULTILINE)[1]
+
+
+def shown_digest(student):
+    return student.ask("document.querySelector('[data-digest]')?.dataset.digest")
+
+
+def winning_moves(name):
+    moves = re.findall(r"^ *- (.*)", (EXERCISES / name / "solution.yaml").read_text(), re.MULTILINE)
+    return [f'[data-move="{move}"]' for move in moves]
+
+
+def play_solution(student, name):
+    for move in winning_moves(name):
+        assert "Solved" not in student.text(".c-output")
+        student.click(move)
+        student.settle()
+
+
+def hand_in(student, fencepost, name):
+    student.sees(".c-output", "Solved")
+    run(fencepost, "grade", EXERCISES / name, student.download(name))
+    student.visit("exercises")
+    student.sees(f"a[href$='{name}']", "Solved")
+
+
+def runs_an_experiment(student, fencepost):
+    student.visit("idempotent-retry")
+    student.choose("Run")
+    assert shown_digest(student) == native_digest(fencepost, "00-idempotent-retry")
+    student.sees(".c-viewer", "payments-0")
+    student.press("ArrowRight")
+    student.sees(".c-viewer", "Step 5")
+
+
+def predicts(student, fencepost):
+    name = "skip-an-open-transaction"
+    student.visit(f"exercises?name={name}")
+    for index, answer in enumerate(["3", "0", "[]", "b=2", "a=1"]):
+        student.click(f"[name=answer-{index}]")
+        student.type(answer)
+    student.choose("Check")
+    student.sees(".c-output", "4 of 5")
+    student.sees("fieldset:last-of-type", "Not yet")
+    student.reload()
+    student.click("[name=answer-4]")
+    student.type(", b=2")
+    student.press("Enter")
+    hand_in(student, fencepost, name)
+
+
+def breaks(student, fencepost):
+    name = "zombie-initializes-last"
+    student.visit(f"exercises?name={name}")
+    student.choose("Run step")
+    student.reload()
+    student.sees(".c-history", "Old.init_producer_id")
+    student.choose("Undo")
+    play_solution(student, name)
+    hand_in(student, fencepost, name)
+
+
+def repairs(student, fencepost):
+    name = "recover-everything"
+    student.visit(f"exercises?name={name}")
+    student.choose("Check")
+    student.sees(".c-bad", "missed b=2")
+    student.write(student.draft().rpartition("last_stable_offset")[0] + "hig")
+    student.sees(".c-editor-foot", "Error in line")
+    student.type("h")
+    student.sees(".CodeMirror-hint-active", "high_watermark")
+    student.press("Enter")
+    student.type("}")
+    student.choose("Check")
+    hand_in(student, fencepost, name)
+
+
+def edits_and_shares(student, _fencepost):
+    student.visit("playground")
+    mine = student.draft().replace("paid", f'"{MARKUP}"').replace("My scenario", f'"{MARKUP}"')
+    student.write(mine)
+    student.choose("Share")
+    link = student.ask("document.querySelector('.c-notice input').value").partition("#/")[2]
+    misspelled = mine.replace("P.produce", "P.prodcue")
+    student.write(misspelled)
+    student.sees(".c-mistake", "produce")
+    student.visit(link[:-9])
+    student.sees("main", "link is incomplete")
+    student.visit(link)
+    assert student.draft() == mine
+    student.choose("Run")
+    student.sees(".c-viewer", MARKUP)
+    assert student.ask("!document.querySelector('.injected')")
+    student.visit("playground")
+    student.reload()
+    assert student.draft() == misspelled
+
+
+def stops_a_search(student, _fencepost):
+    student.visit("playground?example=explore/epoch-order")
+    student.write(ENDLESS)
+    student.choose("Explore", waits=False)
+    student.sees(".c-running", "Searching")
+    student.choose("Stop")
+    student.sees(".c-output", "Stopped")
+    student.choose("Reset")
+    student.choose("Explore")
+    student.sees(".c-bad", "Counterexample: newest_snapshot_survives")
+
+
+JOURNEYS = [runs_an_experiment, predicts, breaks, repairs, edits_and_shares, stops_a_search]

@@ -1,0 +1,62 @@
+#include "tools/course/content.h"
+
+#include <filesystem>
+#include <nlohmann/json.hpp>
+
+#include "minibroker/server/control/state_json.h"
+#include "tools/course/assets.h"
+#include "tools/engine/engine.h"
+#include "tools/grade/batch/exercise_folder.h"
+
+namespace fencepost::course {
+
+namespace {
+
+namespace fs = std::filesystem;
+using minibroker::server::to_text;
+using nlohmann::ordered_json;
+
+Result<std::vector<fs::path>> find_exercises(const std::string& name) {
+  std::error_code error, ignored;
+  const fs::path folder = fs::canonical(name, error);
+  if (!error && fs::exists(folder / "exercise.yaml", ignored)) return std::vector{folder};
+  std::vector<fs::path> found;
+  for (fs::directory_iterator it(folder, error), end; !error && it != end; it.increment(error))
+    if (fs::exists(it->path() / "exercise.yaml", ignored)) found.push_back(it->path());
+  if (error) return invalid_argument(name + ": " + error.message());
+  if (found.empty())
+    return invalid_argument(name + ": no exercise.yaml in this folder or its subfolders");
+  return found;
+}
+
+Result<void> add_exercises(const std::string& folder, ordered_json& exercises) {
+  const Result<std::vector<fs::path>> found = find_exercises(folder);
+  if (!found) return found.error();
+  for (const fs::path& path : *found) {
+    const Result<grade::ExerciseFiles> files = grade::read_exercise_folder(path);
+    if (!files) return invalid_argument(path.string() + ": " + files.error().text);
+    exercises[path.filename().string()]["files"] = *files;
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<std::string> load_content(const ContentOptions& options) {
+  ordered_json content = ordered_json::parse(asset("content.json"));
+  for (const std::string& folder : options.exercise_folders)
+    if (const Result<void> added = add_exercises(folder, content["exercises"]); !added)
+      return added.error();
+  if (!options.has_solutions) content["answers"].clear();
+  for (const auto& [name, exercise] : content["exercises"].items()) {
+    if (!options.has_solutions)
+      for (const char* file : {"solution.yaml", "solution.md"}) exercise["files"].erase(file);
+    const std::string request = to_text({{"op", "describe"}, {"exercise", exercise["files"]}});
+    exercise.update(ordered_json::parse(engine::respond(request)));
+    if (exercise.contains("error"))
+      return invalid_argument("exercise " + name + ": " + exercise["error"].get<std::string>());
+  }
+  return to_text(content);
+}
+
+}  // namespace fencepost::course

@@ -1,0 +1,86 @@
+"""Assembles the pages and their content, for both `fencepost course` and the static site."""
+
+import re
+from pathlib import Path
+from typing import Any
+
+ROOT = Path(__file__).resolve().parents[3]
+WEB = ROOT / "tools/course/web"
+VIEWER = ROOT / "tools/page"
+SCENARIOS = ROOT / "scenarios"
+CODEMIRROR = Path("/usr/share/javascript/codemirror")
+MARKDOWN = Path("/usr/share/javascript/markdown-it/markdown-it.js")
+STYLED_PARTS = ["lib/codemirror", "addon/hint/show-hint"]
+MANUALS = ["scenarios/*.md", "tools/check/README.md"]
+PUBLIC_FILES = ["exercise.yaml", "scenario.yaml", "starter.yaml"]
+SOLUTION_FILES = ["solution.yaml", "solution.md"]
+IMPORT = re.compile(r'^import \{[^}]*\} from "(.*)";\n', re.MULTILINE)
+
+
+def package_notices(packages: list[str]) -> str:
+    files = [Path("/usr/share/doc", package, "copyright") for package in packages]
+    return "".join(notice(file.parent.name, file) for file in files if file.exists())
+
+
+def notice(title: str, file: Path) -> str:
+    return f"==== {title} ====\n\n{file.read_text('utf-8')}\n"
+
+
+class Bundle:
+    """Remembers the files that it reads, so that a build can depend on them."""
+
+    def __init__(self) -> None:
+        self.inputs: set[Path] = set()
+
+    def read(self, *files: Path) -> str:
+        self.inputs.update(files)
+        return "\n".join(file.read_text("utf-8-sig", "replace") for file in files)
+
+    def module(self, file: Path) -> str:
+        """Joins a module and its imports in one scope. Browsers load no modules from file://."""
+        if file in self.inputs:
+            return ""
+        text = self.read(file)
+        imported = "".join(self.module(WEB / name) for name in IMPORT.findall(text))
+        return imported + re.sub(r"(?m)^export ", "", IMPORT.sub("", text))
+
+    def pages(self) -> dict[str, str]:
+        scripts = [CODEMIRROR / f"{part}.js" for part in [*STYLED_PARTS, "mode/yaml/yaml"]]
+        scripts += [MARKDOWN, *(VIEWER / it for it in self.read(VIEWER / "viewer.list").split())]
+        styles = [CODEMIRROR / f"{part}.css" for part in STYLED_PARTS]
+        application = '\n;(() => {\n"use strict";\n' + self.module(WEB / "main.js") + "})();\n"
+        return {
+            "index.html": self.read(WEB / "index.html"),
+            "course.js": self.read(*scripts) + application,
+            "course.css": self.read(*styles, VIEWER / "viewer.css", *sorted(WEB.glob("*.css"))),
+            "notices.txt": notice("Fencepost", ROOT / "LICENSE")
+            + package_notices(["libjs-codemirror", "libjs-markdown-it"]),
+        }
+
+    def exercises(self, folder: Path, has_solutions: bool) -> dict[str, Any]:
+        found = [*folder.resolve().glob("exercise.yaml")] or sorted(folder.glob("*/exercise.yaml"))
+        if not found:
+            raise ValueError(f"{folder}: no exercise.yaml in this folder or its subfolders")
+        names = PUBLIC_FILES + (SOLUTION_FILES if has_solutions else [])
+        return {
+            it.name: {"files": {n: self.read(it / n) for n in names if (it / n).is_file()}}
+            for it in (file.parent for file in found)
+        }
+
+    def content(self, folders: list[Path], has_solutions: bool) -> dict[str, Any]:
+        """The Content of web/types.d.ts, before the engine has described the exercises."""
+        content: dict[str, Any] = {"pages": {}, "answers": {}, "scenarios": {}, "exercises": {}}
+        for pattern in ["scenarios/course/*.md", *MANUALS]:
+            for file in sorted(ROOT.glob(pattern)):
+                path = str(file.relative_to(ROOT))
+                text, _, answers = self.read(file).partition("\n## Reference answers\n")
+                content["pages"][path] = text
+                if answers and has_solutions:
+                    content["answers"][path] = answers
+        for file in sorted(SCENARIOS.rglob("[!.]*.yaml"), key=lambda it: (it.parent, it.name)):
+            if not file.is_relative_to(SCENARIOS / "exercises"):
+                name = str(file.relative_to(SCENARIOS).with_suffix(""))
+                content["scenarios"][name] = self.read(file)
+        for folder in [SCENARIOS / "exercises", *folders]:
+            content["exercises"] |= self.exercises(folder, has_solutions)
+        return content

@@ -1,0 +1,72 @@
+// A Markdown page. A paragraph that is only a link to a scenario becomes an experiment.
+/** @import { Page } from "./types" */
+import { chapters, content, exampleAddress, exercisesOf, pages } from "./content.js";
+import { button, element, folded } from "./dom.js";
+import { exerciseTiles } from "./exercises.js";
+import { markdown } from "./markdown.js";
+import { pager, tile } from "./navigation.js";
+import { showRun } from "./results.js";
+import { Runner } from "./runner.js";
+
+/** @param {string} name @param {string | null} title @param {AbortSignal} signal */
+function experiment(name, title, signal) {
+  const runner = new Runner(signal);
+  /** @param {boolean} predict */
+  async function run(predict) {
+    await runner.start((ask) =>
+      showRun(ask, content.scenarios[name], { predict, header: false, headingLevel: 3 }),
+    );
+    node.scrollIntoView();
+    // So that the arrow keys and a presenter's clicker work at once.
+    node.querySelector(".c-viewer")?.querySelector("div")?.focus({ preventScroll: true });
+  }
+  const toolbar = element("div", "c-toolbar", [
+    element("h3", {}, title),
+    button("Run", () => run(false), "c-primary"),
+    button("Predict first", () => run(true)),
+    runner.controls,
+    element("a", { href: exampleAddress(name) }, "Open in the playground"),
+  ]);
+  const node = element("div", "c-card c-experiment", toolbar, runner.output);
+  return node;
+}
+
+/** @param {Page} page */
+function neighbours(page) {
+  const order = ["introduction", ...chapters.map((it) => it.id), "final-assignment"];
+  const index = order.indexOf(page.id);
+  const [previous, next] = [-1, 1].map((step) => pages.find((it) => it.id === order[index + step]));
+  if (index < 0) return null;
+  return pager(
+    previous && tile(`#/${previous.id}`, "Previous", previous.title),
+    next && tile(`#/${next.id}`, "Next", next.title),
+  );
+}
+
+/** @param {Page} page @param {AbortSignal} signal */
+export function chapterPage(page, signal) {
+  const body = markdown(content.pages[page.path], page.path);
+  for (const link of body.querySelectorAll("a")) {
+    const parent = link.parentElement;
+    if (link.dataset.scenario && parent?.tagName === "P" && parent.childNodes.length === 1)
+      parent.replaceWith(experiment(link.dataset.scenario, link.textContent, signal));
+  }
+  if (page.number) {
+    const questions = element("h3", {}, "Questions to discuss");
+    body
+      .querySelector("[data-section=exercises]")
+      ?.after(exerciseTiles(exercisesOf(page)), questions);
+  } else if (page.id === "introduction") {
+    const tiles = chapters.map((it) =>
+      tile(`#/${it.id}`, `Chapter ${it.number}`, it.title, it.summary),
+    );
+    body.querySelector("[data-section=chapters] + p")?.after(element("div", "c-tiles", tiles));
+  }
+  const answers = content.answers[page.path];
+  if (answers) body.append(folded("Reference answers", markdown(answers, page.path)));
+  return [
+    page.number > 0 && element("p", "c-eyebrow", `Chapter ${page.number}`),
+    body,
+    neighbours(page),
+  ];
+}

@@ -1,0 +1,126 @@
+// CodeMirror with completion, the engine's errors below their lines, and a saved draft.
+/** @import { Mistake, Schema } from "./types" */
+import { completions } from "./completion.js";
+import { element, fill, globals } from "./dom.js";
+import { askEngine } from "./engine.js";
+import { load, save } from "./storage.js";
+
+const editorKeys =
+  "Ctrl+Space completes · Ctrl+Enter runs · Ctrl+] indents · Tab leaves the editor";
+const shownMistakesMax = 50;
+/** @type {Schema | undefined} */
+let scenarioSchema;
+
+export class Editor {
+  #status = element("span", { role: "status" });
+  node = element("div", "c-editor");
+  /** @type {{clear(): void}[]} */
+  #marks = [];
+  #timer = 0;
+  #view;
+  #options;
+
+  /** @param {{key: string, original: string, exercise?: object, onRun(): void}} options */
+  constructor(options) {
+    this.#options = options;
+    this.#view = globals.CodeMirror(this.node, {
+      value: load(options.key, options.original),
+      mode: "yaml",
+      theme: "course",
+      lineNumbers: true,
+      lineWrapping: true,
+      screenReaderLabel: "Scenario in YAML",
+      extraKeys: {
+        Tab: false,
+        "Shift-Tab": false,
+        "Ctrl-Space": () => this.#complete(),
+        "Ctrl-Enter": options.onRun,
+        "Cmd-Enter": options.onRun,
+      },
+    });
+    this.node.append(
+      element("div", "c-editor-foot", this.#status, element("span", {}, editorKeys)),
+    );
+    this.#view.getScrollerElement().tabIndex = 0;
+    this.#view.on("changes", () => {
+      save(options.key, this.text);
+      clearTimeout(this.#timer);
+      this.#timer = window.setTimeout(() => this.#validate(), 400);
+    });
+    this.#view.on(
+      "inputRead",
+      (/** @type {unknown} */ _, /** @type {{text: string[]}} */ { text }) => {
+        if (/^[\w.]$/.test(text.join("\n")) && !this.#view.state.completionActive) this.#complete();
+      },
+    );
+    new ResizeObserver(() => this.#view.refresh()).observe(this.node);
+    this.#validate();
+  }
+
+  /** @returns {string} */
+  get text() {
+    return this.#view.getValue();
+  }
+
+  /** Ctrl+Z undoes it. */
+  reset() {
+    this.#view.setValue(this.#options.original);
+    this.#view.focus();
+  }
+
+  async #validate() {
+    const text = this.text;
+    try {
+      scenarioSchema ??= (await askEngine("schema", {})).schema;
+      const { errors } = await askEngine("validate", { text, exercise: this.#options.exercise });
+      if (text !== this.text) return;
+      this.#view.operation(() => this.#showMistakes(errors.slice(0, shownMistakesMax)));
+      fill(this.#status, errors.length ? `Error in line ${errors[0].line || 1}` : "No errors");
+    } catch (error) {
+      fill(this.#status, String(error));
+    }
+  }
+
+  /** @param {Mistake[]} mistakes */
+  #showMistakes(mistakes) {
+    for (const mark of this.#marks) mark.clear();
+    this.#marks = mistakes.flatMap(({ line, column, message }) => {
+      const from = this.#view.clipPos({ line: line - 1, ch: column - 1 });
+      const length = this.#view
+        .getLine(from.line)
+        .slice(from.ch)
+        .search(/[\s:,}\]]|$/);
+      return [
+        this.#view.markText(
+          from,
+          { line: from.line, ch: from.ch + (length || 1) },
+          { className: "c-wrong" },
+        ),
+        this.#view.addLineWidget(from.line, element("div", "c-mistake", message)),
+      ];
+    });
+  }
+
+  #complete() {
+    const hint = () => {
+      const to = this.#view.getCursor();
+      const word = this.#view
+        .getLine(to.line)
+        .slice(0, to.ch)
+        .split(/[^\w.-]/)
+        .pop();
+      const from = { line: to.line, ch: to.ch - word.length };
+      const found = completions(
+        scenarioSchema ?? {},
+        this.#view.getRange({ line: 0, ch: 0 }, from),
+        word,
+      );
+      const items = found.map(({ text, description }) => ({
+        text,
+        render: (/** @type {Element} */ row) => fill(row, text, element("small", {}, description)),
+      }));
+      return { from, to, list: items };
+    };
+    this.#view.showHint({ hint, completeSingle: false });
+  }
+}

@@ -1,0 +1,73 @@
+// The list of exercises, and the page around each one.
+import { breakExercise } from "./break.js";
+import {
+  chapterOf,
+  chapters,
+  content,
+  exerciseAddress,
+  exercisesOf,
+  kindNames,
+} from "./content.js";
+import { element, folded } from "./dom.js";
+import { markdown } from "./markdown.js";
+import { pager, tile } from "./navigation.js";
+import { predictExercise } from "./predict.js";
+import { repairExercise } from "./repair.js";
+import { isSolved } from "./storage.js";
+
+/** @param {string} name */
+function exerciseLabel(name) {
+  const { kind, minutes } = content.exercises[name];
+  return `${kindNames[kind]} · about ${minutes} min`;
+}
+
+/** @param {string[]} names */
+export function exerciseTiles(names) {
+  const tiles = names.map((name) => {
+    const solved = isSolved(name) && element("span", "c-solved", "✓ Solved");
+    return tile(exerciseAddress(name), exerciseLabel(name), content.exercises[name].title, solved);
+  });
+  return element("div", "c-tiles", tiles);
+}
+
+export function exerciseListPage() {
+  const sections = [undefined, ...chapters].flatMap((chapter) => {
+    const names = exercisesOf(chapter);
+    const title = chapter ? `${chapter.number}. ${chapter.title}` : "Additional exercises";
+    return names.length ? [element("h2", {}, title), exerciseTiles(names)] : [];
+  });
+  return [element("div", "c-prose", element("h1", {}, "All exercises"), sections)];
+}
+
+/** @param {string} name @param {AbortSignal} signal */
+export function exercisePage(name, signal) {
+  if (!Object.hasOwn(content.exercises, name)) throw new Error(`There is no exercise "${name}".`);
+  const exercise = content.exercises[name];
+  const { title, task, kind, hints, solution, explanation } = exercise;
+  const chapter = chapterOf(name);
+  const siblings = exercisesOf(chapter);
+  const next = siblings[siblings.indexOf(name) + 1];
+  const workspace = { predict: predictExercise, break: breakExercise, repair: repairExercise }[
+    kind
+  ];
+  const answer = [
+    explanation && markdown(explanation),
+    solution && element("pre", "c-code", solution),
+  ];
+  return [
+    element("p", "c-eyebrow", exerciseLabel(name)),
+    element("h1", {}, title),
+    markdown(task),
+    ...workspace({ name, exercise, signal }),
+    ...hints.map((hint, index) => folded(`Hint ${index + 1}`, markdown(hint))),
+    answer.some(Boolean) && folded("Reference answer", answer),
+    pager(
+      tile(
+        chapter ? `#/${chapter.id}?section=exercises` : "#/exercises",
+        "Back to",
+        chapter?.title ?? "All exercises",
+      ),
+      next && tile(exerciseAddress(next), "Next exercise", content.exercises[next].title),
+    ),
+  ];
+}

@@ -1,0 +1,54 @@
+// Shows the page that the address names. The build joins all modules in one scope, so top-level
+// names must be unique in this folder.
+import { chapterPage } from "./chapter.js";
+import { content, pages } from "./content.js";
+import { byId, element, fill } from "./dom.js";
+import { warmUpEngine } from "./engine.js";
+import { exerciseListPage, exercisePage } from "./exercises.js";
+import { drawContents, showContents } from "./navigation.js";
+import { playgroundPage } from "./playground.js";
+
+let visit = new AbortController();
+
+function currentAddress() {
+  const [id, query] = location.hash.slice(2).split("?");
+  return { id: id || "introduction", query: new URLSearchParams(query) };
+}
+
+/** @param {string} id @param {URLSearchParams} query @param {AbortSignal} signal */
+async function buildPage(id, query, signal) {
+  if (content.error) throw new Error(content.error);
+  if (id === "playground") return playgroundPage(query, signal);
+  const name = query.get("name");
+  if (id === "exercises") return name ? exercisePage(name, signal) : exerciseListPage();
+  const page = pages.find((it) => it.id === id);
+  if (!page) throw new Error("The course has no page with this address.");
+  return chapterPage(page, signal);
+}
+
+async function showPage() {
+  visit.abort();
+  const { signal } = (visit = new AbortController());
+  const { id, query } = currentAddress();
+  const nodes = await buildPage(id, query, signal).catch((error) => [
+    element("h1", {}, "This page cannot be shown"),
+    element("pre", "c-code", error.message),
+  ]);
+  if (signal.aborted) return;
+  const main = byId("main");
+  fill(main, nodes);
+  drawContents(id);
+  if (matchMedia("(max-width: 60rem)").matches) showContents(false);
+  document.title = `${main.querySelector("h1")?.textContent} · Fencepost`;
+  main.focus({ preventScroll: true });
+  scrollTo(0, 0);
+  main
+    .querySelector(`[data-section="${CSS.escape(query.get("section") ?? "-")}"]`)
+    ?.scrollIntoView();
+}
+
+byId("skip").addEventListener("click", () => byId("main").focus());
+byId("menu").addEventListener("click", () => showContents(byId("contents").hidden));
+addEventListener("hashchange", showPage);
+addEventListener("solved", () => drawContents(currentAddress().id));
+showPage().then(warmUpEngine);

@@ -1,0 +1,124 @@
+// A Predict exercise: read the scenario, answer the questions, then watch the run.
+/** @import { Ask, Attempt, Question } from "./types" */
+import { button, download, element, fill, folded, notice } from "./dom.js";
+import { markdown } from "./markdown.js";
+import { findingList, showRun } from "./results.js";
+import { Runner } from "./runner.js";
+import { load, markSolved, save } from "./storage.js";
+
+/** @type {Record<string, string>} */
+const answerFormats = {
+  number: "A number",
+  list: "A list with commas, or [] for nothing",
+  map: "Pairs such as k: v, or {} for nothing",
+};
+
+/** @param {Question} question @param {number} index @param {string} saved */
+function questionField(question, index, saved) {
+  const name = `answer-${index}`;
+  const choices =
+    question.shape === "boolean" && !question.choices.length ? ["true", "false"] : question.choices;
+  const inputs = choices.map((value) => {
+    const radio = element("input", { type: "radio", name, value });
+    radio.checked = value === saved;
+    return element("label", "c-choice", radio, value);
+  });
+  if (!inputs.length) {
+    const input = element("input", {
+      name,
+      value: saved,
+      autocomplete: "off",
+      spellcheck: "false",
+    });
+    inputs.push(element("label", "c-quiet", answerFormats[question.shape] ?? "Your answer", input));
+  }
+  const place = `Question ${index + 1} · step ${question.step}${question.variant && ` · ${question.variant}`}`;
+  const legend = element("legend", {}, element("span", "c-eyebrow", place), markdown(question.ask));
+  const feedback = element("div");
+  const node = element("fieldset", "c-card", legend, inputs, feedback);
+  node.addEventListener("input", () => fill(feedback));
+  return { id: question.id, name, node, feedback };
+}
+
+/** The number of the step that starts in each line. @param {string[]} lines @param {Question[]} questions */
+function stepNumbers(lines, questions) {
+  const first = lines.findIndex((it) => it.startsWith("steps:"));
+  const starts = lines.flatMap((it, index) => (index > first && /^\s*- /.test(it) ? [index] : []));
+  // With blocks or nested lists, counting dashes is wrong, and only the questions' steps are known.
+  const isFlat = questions.every((it) => starts[it.step - 1] === it.line - 1);
+  return new Map(
+    isFlat
+      ? starts.map((it, index) => [it, index + 1])
+      : questions.map((it) => [it.line - 1, it.step]),
+  );
+}
+
+/** @param {string} text @param {Question[]} questions Their steps are highlighted. */
+function scenarioListing(text, questions) {
+  const asked = new Set(questions.map((it) => it.line - 1));
+  const lines = text.trimEnd().split(/\r?\n/);
+  const numbers = stepNumbers(lines, questions);
+  const rows = lines.flatMap((line, index) => [
+    element("b", {}, String(numbers.get(index) ?? " ")),
+    element(asked.has(index) ? "mark" : "span", {}, line),
+  ]);
+  return element("div", "c-code c-listing", rows);
+}
+
+/** @param {Attempt} attempt */
+export function predictExercise({ name, exercise, signal }) {
+  const runner = new Runner(signal);
+  const saved = new Map(Object.entries(load(`answers/${name}`, {})));
+  const fields = exercise.questions.map((it, index) =>
+    questionField(it, index, saved.get(it.id) ?? ""),
+  );
+  const form = element("form");
+  const answers = () =>
+    Object.fromEntries(fields.map((it) => [it.id, new FormData(form).get(it.name) ?? ""]));
+
+  /** @param {Ask} ask */
+  async function check(ask, isDownload = false) {
+    const verdict = await ask("grade", { exercise: exercise.files, answers: answers() });
+    if (isDownload) download(name, verdict.submission);
+    const general = verdict.findings.filter((it) => !fields.some(({ id }) => id === it.check));
+    for (const { id, feedback } of fields) {
+      const wrong = verdict.findings.find((it) => it.check === id);
+      fill(
+        feedback,
+        wrong
+          ? notice("bad", "Not yet: ", wrong.message)
+          : !general.length && notice("good", "Correct."),
+      );
+    }
+    const score = `${verdict.score} of ${verdict.score_max} correct.`;
+    if (verdict.passed) markSolved(name);
+    const mayReveal = verdict.passed || exercise.solution !== null;
+    return [
+      verdict.passed
+        ? notice("good", `Solved: ${score}`)
+        : notice("bad", score, findingList(general)),
+      mayReveal &&
+        folded("Show what happens", await showRun(ask, exercise.scenario, { header: false })),
+    ];
+  }
+
+  form.addEventListener("input", () => save(`answers/${name}`, answers()));
+  form.addEventListener("submit", (event) => {
+    event.preventDefault();
+    runner.start(check);
+  });
+  const toolbar = element("div", "c-toolbar", [
+    element("button", "c-button c-primary", "Check"),
+    runner.controls,
+    button("Download submission", () => runner.start((ask) => check(ask, true))),
+  ]);
+  fill(
+    form,
+    fields.map((it) => it.node),
+    toolbar,
+  );
+  return [
+    element("div", "c-columns", scenarioListing(exercise.scenario, exercise.questions), form),
+    runner.output,
+  ];
+}

@@ -1,0 +1,39 @@
+// The student's work. It stays in memory if the browser refuses to store it.
+import { byId } from "./dom.js";
+
+/** @type {Map<string, string>} */
+const unsaved = new Map();
+
+/** @template T @param {string} key @param {T} fallback @returns {T} */
+export function load(key, fallback) {
+  try {
+    const value = JSON.parse(unsaved.get(key) ?? localStorage.getItem(`fencepost/${key}`) ?? "");
+    return value.constructor === Object(fallback).constructor ? value : fallback;
+  } catch {
+    return fallback;
+  }
+}
+
+/** @param {string} key @param {unknown} value */
+export function save(key, value) {
+  try {
+    localStorage.setItem(`fencepost/${key}`, JSON.stringify(value));
+    unsaved.delete(key);
+  } catch {
+    unsaved.set(key, JSON.stringify(value));
+  }
+  byId("storage").textContent = unsaved.size
+    ? "This browser cannot save your work. Download it."
+    : "";
+}
+
+/** @param {string} name @returns {boolean} */
+export function isSolved(name) {
+  return load(`solved/${name}`, false);
+}
+
+/** @param {string} name */
+export function markSolved(name) {
+  save(`solved/${name}`, true);
+  dispatchEvent(new Event("solved"));
+}

@@ -1,0 +1,134 @@
+// The course's content, and the parts of the engine's responses that the pages use.
+export interface Content {
+  pages: Record<string, string>; // Markdown, by path in the repository
+  answers: Record<string, string>; // each page's "Reference answers"
+  scenarios: Record<string, string>;
+  exercises: Record<string, Exercise>;
+  isStatic?: boolean;
+  error?: string; // instead of everything else
+}
+export interface Page {
+  path: string;
+  id: string;
+  number: number;
+  title: string;
+  summary: string;
+}
+export interface Question {
+  id: string;
+  ask: string;
+  step: number;
+  line: number;
+  variant: string;
+  shape: string;
+  choices: string[];
+}
+export interface Exercise {
+  files: Record<string, string>;
+  kind: "predict" | "break" | "repair";
+  title: string;
+  chapter: string;
+  minutes: number;
+  task: string;
+  hints: string[];
+  starter: string;
+  scenario: string;
+  properties: string[];
+  rules: string[];
+  questions: Question[];
+  solution: string | null;
+  explanation: string | null;
+}
+
+export interface Mistake {
+  line: number;
+  column: number;
+  message: string;
+}
+export interface Checked {
+  ok: boolean;
+  errors: Mistake[];
+}
+export interface Counterexample {
+  property: string;
+  why: string;
+  schedule: string[];
+  scenario: string;
+}
+export interface Search {
+  variant: string;
+  ok: boolean;
+  stopped: boolean;
+  states: number;
+  schedules: number;
+  never_as_expected: string[];
+  counterexample: Counterexample | null;
+}
+export interface Move {
+  id: string;
+  kind: string;
+  actor: string;
+  text: string;
+  is_fault: boolean;
+}
+export interface Position extends Checked {
+  history: { id: string; text: string; outcome: string | null; values: string }[];
+  choices: Move[];
+  actors: { name: string; steps: { text: string; status: string }[] }[];
+  budget: { name: string; used: number; limit: number }[];
+  state: object;
+  finished: boolean;
+  counterexample: Counterexample | null;
+  submission: string;
+}
+export interface Verdict {
+  passed: boolean;
+  score: number;
+  score_max: number;
+  findings: { check: string; message: string; line: number | null }[];
+  counterexample: Counterexample | null;
+  submission: string;
+}
+export interface Schema {
+  $ref?: string;
+  type?: string | string[];
+  description?: string;
+  enum?: unknown[];
+  anyOf?: Schema[];
+  oneOf?: Schema[];
+  items?: Schema;
+  properties?: Record<string, Schema>;
+  patternProperties?: Record<string, Schema>;
+  additionalProperties?: Schema | boolean;
+}
+export interface Responses {
+  schema: { schema: Schema };
+  validate: Checked;
+  run: Checked & { records: object[]; digest: string };
+  explore: Checked & { variants: Search[] };
+  step: Position;
+  grade: Verdict;
+}
+
+export interface Progress {
+  states: number;
+  schedules: number;
+}
+export interface CallOptions {
+  signal?: AbortSignal;
+  onProgress?(progress: Progress): void;
+}
+/** What the native and the WebAssembly engine both implement. */
+export type Transport = (request: string, options: CallOptions) => Promise<any>;
+export type Ask = <Op extends keyof Responses>(
+  op: Op,
+  fields: object,
+  options?: CallOptions,
+) => Promise<Responses[Op]>;
+export type Child = Node | string | false | null | undefined;
+/** An exercise on screen. The signal aborts when the student leaves the page. */
+export interface Attempt {
+  name: string;
+  exercise: Exercise;
+  signal: AbortSignal;
+}
