@@ -20,7 +20,7 @@ scenario_dependencies = [minibroker_server, client, fencing, simulation, depende
   dependency('nlohmann_json')]
 # The tables have names of their own for the types of arguments.
 verbs_lib = static_library('verbs', 'scenario/verbs/actor_verb_table.cc', 'scenario/verbs/verbs.cc',
-  'scenario/verbs/world_verb_table.cc', dependencies: scenario_dependencies)
+  'scenario/verbs/operator_verb_table.cc', 'scenario/verbs/world_verb_table.cc', dependencies: scenario_dependencies)
 scenario_lib = static_library('scenario', scenario_sources, link_with: verbs_lib,
   dependencies: scenario_dependencies, override_options: hardly_optimised)
 scenario = declare_dependency(link_with: scenario_lib, dependencies: scenario_dependencies)

@@ -121,6 +121,11 @@ void Broker::take_replica_fetch(Instant now, int leader_id, const SharedBytes* a
   fetch_from(now, leader_id);
 }
 
+Instant* Broker::request_deadline(std::int32_t correlation_id) {
+  const auto found = sent_.find(static_cast<std::uint64_t>(correlation_id));
+  return found == sent_.end() ? nullptr : &found->second.deadline;
+}
+
 void Broker::retry_replica_fetches(Instant now) {
   std::set<int> leaders;
   for (auto it = fetch_backoffs_.begin(); it != fetch_backoffs_.end();) {

@@ -9,6 +9,7 @@ minibroker_sources += files(
   'request_summary.cc',
   'transaction_tail.cc',
   'world.cc',
+  'world_idle.cc',
   'world_history.cc',
   'world_messages.cc',
   'world_nodes.cc',

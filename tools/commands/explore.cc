@@ -13,6 +13,7 @@
 
 #include "minibroker/config/defects.h"
 #include "minibroker/server/control/state_json.h"
+#include "protocol/base/terminal_text.h"
 #include "tools/commands/complain.h"
 #include "tools/commands/exit_code.h"
 #include "tools/commands/explore_table.h"
@@ -40,6 +41,7 @@ struct ExploreCommand {
   bool is_json = false;
   bool lists_defects = false;
   bool is_table = false;
+  bool is_unreduced = false;
 };
 
 // Ctrl-C ends the search, not the program: what is finished is still printed.
@@ -85,11 +87,14 @@ std::string counted(std::uint64_t number, const std::string& what) {
 }
 
 std::string held_text(const ExploreResult& result, bool is_random) {
-  if (is_random) return "all properties hold in each";
-  if (result.rounds_finished == 0) return "nothing is finished";
-  const int faults = result.rounds_finished - 1;
-  if (faults == 0) return "all properties hold without faults";
-  return fmt::format("all properties hold with up to {} fault{}", faults, faults == 1 ? "" : "s");
+  if (!is_random && result.rounds_finished == 0) return "nothing is finished";
+  const auto faults = static_cast<std::uint64_t>(result.rounds_finished - 1);
+  const std::string scope = is_random     ? "in each"
+                            : faults == 0 ? "without faults"
+                                          : "with up to " + counted(faults, "fault");
+  if (result.unmet.empty() && result.never_as_expected.empty())
+    return "all properties hold " + scope;
+  return "no property breaks " + (is_random ? "in any" : scope) + ", but expectations fail";
 }
 
 // Where the counterexample of a variant goes.
@@ -118,6 +123,8 @@ nlohmann::ordered_json json_of(const std::string& file, const ExploreResult& res
   } else {
     object["schedules"] = result.schedules;
     object["states"] = result.states;
+    for (const scenario::UnmetExpectation& it : result.unmet)
+      object["unmet"].push_back({{"step", it.step}, {"schedules", it.schedules}});
     // With so many everything has been run; samples have faults of their own.
     if (result.rounds_finished > 0 && !is_random) object["faults"] = result.rounds_finished - 1;
   }
@@ -130,6 +137,7 @@ class Explore {
     options_.jobs = command.jobs;
     options_.random = command.random;
     options_.seed = command.seed;
+    options_.is_reduced = !command.is_unreduced;
     if (!command.as_version.empty()) options_.as_version = command.as_version;
     options_.go_on = [this](const std::string& variant, int round, int rounds,
                             const SearchProgress& progress) {
@@ -147,7 +155,7 @@ class Explore {
 
  private:
   void explore(const scenario::Scenario& it) {
-    if (!command_.is_json) fmt::print("{}: {}\n", it.file, it.title);
+    if (!command_.is_json) fmt::print("{}: {}\n", it.file, escape_controls(it.title));
     for (const scenario::Variant& variant : it.variants) {
       if (is_interrupted != 0) return;
       const auto began = std::chrono::steady_clock::now();
@@ -172,6 +180,11 @@ class Explore {
     if (result.violation) return print_counterexample(name, result);
     fmt::print("  {}{}, {}, {}\n", name, counted(result.schedules, "schedule"),
                counted(result.states, "distinct state"), held_text(result, command_.random != 0));
+    for (const scenario::UnmetExpectation& it : result.unmet)
+      fmt::print("    {}: the expectation failed in {} of {}\n", escape_controls(it.step),
+                 it.schedules, counted(result.schedules, "schedule"));
+    if (!result.unmet.empty())
+      fmt::print("    Write `require` instead of `expect` to get a counterexample.\n");
     for (const std::string& step : result.never_as_expected)
       fmt::print("    FAILED: {} was answered as expected in no schedule\n", step);
     if (result.had_to_break && !result.is_stopped)
@@ -185,8 +198,9 @@ class Explore {
     fmt::print("  {}{} breaks{}\n", name, result.violation->property,
                result.was_expected ? ", as the file says" : "");
     int number = 0;
-    for (const std::string& line : result.lines) fmt::print("    {:2}  {}\n", ++number, line);
-    fmt::print("    {}\n", result.violation->why);
+    for (const std::string& line : result.lines)
+      fmt::print("    {:2}  {}\n", ++number, escape_controls(line));
+    fmt::print("    {}\n", escape_controls(result.violation->why));
     if (!result.is_replayed)
       fmt::print(
           "    FAILED: the file of this schedule does not show it again; that is a bug of "
@@ -265,6 +279,8 @@ void add_explore(CLI::App& app, int& exit_code) {
                  "Crash the broker at each cut point of the last step, and print the outcomes")
       ->excludes(out)
       ->excludes(random);
+  explore_app->add_flag("--unreduced", command->is_unreduced,
+                        "Also run the orders that are known to be equivalent (slower)");
   explore_app->add_flag("--json", command->is_json,
                         "Print one JSON object per variant or cut point");
   explore_app->add_flag("--defects", command->lists_defects,

@@ -38,6 +38,7 @@ struct RunCommand {
   bool is_quiet = false;
   bool is_json = false;
   bool shows_wire = false;
+  bool shows_verbs = false;
   bool shows_schema = false;
 };
 
@@ -194,9 +195,13 @@ void add_run(CLI::App& app, int& exit_code) {
       ->excludes(quiet);
   run_app->add_flag("--schema", command->shows_schema,
                     "Print the JSON Schema of scenario files, for editors");
+  run_app->add_flag("--verbs", command->shows_verbs,
+                    "Print every verb with its arguments and defaults");
   run_app->callback([command, &exit_code] {
     if (command->shows_schema) {
       fmt::print("{}", scenario::scenario_schema());
+    } else if (command->shows_verbs) {
+      fmt::print("{}", scenario::verb_reference());
     } else if (command->files.empty()) {
       exit_code =
           refuse("fencepost run: name at least one scenario file, or a lab from `fencepost labs`");

@@ -104,6 +104,7 @@ Execution::Execution(const Execution& other)
       deeds_(other.deeds_),
       history_(other.history_),
       crashes_(other.crashes_),
+      reconfigurations_(other.reconfigurations_),
       moments_(other.moments_),
       violation_(other.violation_),
       restarted_at_end_(other.restarted_at_end_),
@@ -278,6 +279,7 @@ void Execution::do_step(std::size_t actor, Taken& taken) {
 
 void Execution::run_step(const Step& step, std::size_t actor, Taken& taken) {
   taken.step = &step;
+  note_reconfiguration(step);
   ActorState& state = actors_[actor];
   state.last_step = stage_.world().clock().now();
   if (step.verb->kind == VerbKind::actor) {
@@ -364,6 +366,7 @@ void Execution::do_barrier(Taken& taken) {
 
 void Execution::release(std::size_t index, Taken& taken) {
   const Held held = held_.at(index);
+  note_reconfiguration(*held.step);
   held_.erase(held_.begin() + static_cast<std::ptrdiff_t>(index));
   taken.hold = held.name;
   taken.step = held.step;

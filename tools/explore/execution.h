@@ -47,6 +47,7 @@ struct FaultLimits {
   bool crashes_between_steps = false;
   std::vector<minibroker::sim::Unsynced> unsynced;  // what crashes may leave
   std::optional<int> steps;                         // the longest schedule
+  bool is_reduced = false;                          // see search.h and state_digest.cc
 
   static FaultLimits of(const ExploreBounds& bounds);
 };
@@ -88,6 +89,8 @@ class Execution {
   const std::string& held_name(std::size_t index) const { return held_.at(index).name; }
   // How many of its steps the actor has done or skipped.
   std::size_t steps_behind(std::size_t actor) const;
+  // Whether all brokers are up and no rule waits for a message.
+  bool is_calm() const { return crashes_.empty() && !cluster_.faults().has_active(); }
   // Equal in two states from which the same can happen: see state_digest.cc.
   std::uint64_t digest() const;
 
@@ -146,6 +149,9 @@ class Execution {
   // state_digest.cc
   void add_progress(Digest& digest, std::size_t actor) const;
   void add_actors(Digest& digest) const;
+  bool is_gone_for_good(std::size_t actor) const;
+  bool has_failed_over() const;
+  void note_reconfiguration(const Step& step);
   std::uint64_t digest_of_sender(std::size_t actor) const;
 
   Program& program_;
@@ -165,6 +171,7 @@ class Execution {
   std::vector<Taken> history_;
   // Of the crashes that no restart has followed yet: the state before, and the moment.
   std::vector<std::uint64_t> crashes_;
+  Digest reconfigurations_;  // the states in which they happened
   std::vector<minibroker::sim::Moment> moments_;
   std::optional<Violation> violation_;
   std::vector<int> restarted_at_end_;

@@ -32,6 +32,7 @@ class Explorer {
       result_.rounds = 1;
       sample(limits);
     } else {
+      limits.is_reduced = options_.is_reduced;
       const int faults_max = limits.all;
       for (limits.all = 0; limits.all <= faults_max; ++limits.all)
         if (!run_round(limits)) break;
@@ -62,7 +63,14 @@ class Explorer {
     // Each sample counts, whether the others were run or not.
     result_.schedules = samples.all.schedules;
     result_.states = samples.all.states.size();
+    count_unmet(samples.all);
     take(samples, limits);
+  }
+
+  void count_unmet(const Share& all) {
+    result_.unmet.clear();
+    for (const auto& [index, schedules] : all.unmet)
+      result_.unmet.push_back({step_label(program_.scenario().steps.at(index)), schedules});
   }
 
   void name_unanswered() {
@@ -85,6 +93,7 @@ class Explorer {
     if (!round.failure.empty() || round.all.is_stopped) return false;
     result_.schedules = round.all.schedules;
     result_.states = round.all.states.size();
+    count_unmet(round.all);
     ++result_.rounds_finished;
     return true;
   }

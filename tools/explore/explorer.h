@@ -20,6 +20,14 @@ struct ExploreOptions {
   // Shown while it goes on; false stops it.
   std::function<bool(const std::string& variant, int round, int rounds, const SearchProgress&)>
       go_on;
+  bool is_reduced = true;  // false runs every transition, to check the reductions
+};
+
+// An `expect` that fails, or whose step does not run, in some schedules.
+struct UnmetExpectation {
+  std::string step;  // "line 5, R.read"
+  std::uint64_t schedules = 0;
+  bool operator==(const UnmetExpectation&) const = default;
 };
 
 struct ExploreResult {
@@ -46,6 +54,7 @@ struct ExploreResult {
   // Whether it is as the file says.
   bool ok() const;
   bool had_to_break = false;  // the file names a property that breaks in this variant
+  std::vector<UnmetExpectation> unmet = {};  // out of `schedules`
 };
 
 // `scenario` has to be one that explore_refusals() lets through.

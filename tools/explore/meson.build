@@ -12,4 +12,5 @@ scenario_sources += files(
   'shared_states.cc',
   'shares.cc',
   'state_digest.cc',
+  'independence.cc',
 )

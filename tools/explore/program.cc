@@ -11,7 +11,7 @@ namespace {
 bool are_alike(const ProgramStep& one, const ProgramStep& other) {
   const Step& a = *one.step;
   const Step& b = *other.step;
-  return one.stretch == other.stretch && a.verb == b.verb && a.verb->name != "join" &&
+  return one.stretch == other.stretch && a.verb == b.verb && !a.verb->name.starts_with("join") &&
          a.source == b.source && !a.expect && !b.expect && a.lose_reply == b.lose_reply &&
          a.retry == b.retry;
 }
@@ -22,6 +22,7 @@ Program::Program(const Scenario& scenario, const Variant& variant)
     : scenario_(scenario), variant_(variant), bounds_(scenario.explore.value_or(ExploreBounds{})) {
   for (const Step& step : scenario.steps) {
     if (!step.runs_in(variant.name)) continue;
+    classify(step);
     if (step.actor.empty()) {
       barriers_.push_back(&step);
       continue;
@@ -32,6 +33,25 @@ Program::Program(const Scenario& scenario, const Variant& variant)
     at->steps.push_back({&step, static_cast<int>(barriers_.size())});
   }
   find_twins();
+}
+
+bool reconfigures_cluster(const Step& step) {
+  const std::string_view verb = step.verb->name;
+  return verb.starts_with("create_") || verb.starts_with("delete_") || verb.starts_with("alter_") ||
+         verb == "update_features" || verb == "elect_leaders";
+}
+
+void Program::classify(const Step& step) {
+  const Outcome* outcome = expected(step);
+  if (step.arguments.has("producer_id") ||
+      (outcome != nullptr && outcome->values.find("producer_id") != nullptr))
+    names_producer_ids_ = true;
+  const bool is_scripted_fault =
+      step.actor.empty() && step.verb->name != "note" && step.verb->name != "clock.advance";
+  if (scenario_.defect || variant_.defect || is_scripted_fault || reconfigures_cluster(step) ||
+      names_producer_ids_ || step.arguments.has("member_id") ||
+      step.source.find("__") != std::string::npos)
+    is_ordinary_ = false;
 }
 
 void Program::find_twins() {

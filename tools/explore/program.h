@@ -51,6 +51,11 @@ class Program {
   const std::vector<ActorProgram>& actors() const { return actors_; }
   // barriers()[i] is done after every step of stretch i, and before those of the next.
   const std::vector<const Step*>& barriers() const { return barriers_; }
+  // Whether a step sends or expects a literal producer id, so that ids are not interchangeable.
+  bool names_producer_ids() const { return names_producer_ids_; }
+  // Whether steps affect each other only through the ids, partitions and groups that they name:
+  // no defect, scripted fault, operator's change, literal id or direct use of an internal topic.
+  bool is_ordinary() const { return is_ordinary_; }
   // The step with the deviation; it lives as long as the program.
   const Step& deviating(const Step& step, const Deviation& deviation);
 
@@ -69,6 +74,7 @@ class Program {
 
  private:
   void find_twins();
+  void classify(const Step& step);
 
   const Scenario& scenario_;
   const Variant& variant_;
@@ -77,8 +83,12 @@ class Program {
   std::vector<const Step*> barriers_;
   std::map<std::pair<const Step*, Deviation>, std::unique_ptr<const Step>> deviating_;
   AnsweredSteps answered_;
+  bool names_producer_ids_ = false;
+  bool is_ordinary_ = true;
 };
 
+// Whether the step changes topics, configs, features or replicas.
+bool reconfigures_cluster(const Step& step);
 // "line 5, P.end_txn"
 std::string step_label(const Step& step);
 

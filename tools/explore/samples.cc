@@ -86,6 +86,8 @@ void run_sample(const Ground& ground, Swarm swarm, Share& share) {
   }
   if (!execution.violation()) execution.finish();
   share.executed_choices += schedule.size();
+  for (const Taken& taken : execution.history())
+    for (const std::size_t step : taken.unmet) ++share.unmet[step];
   ++share.executions;
   ++share.schedules;
   if (execution.violation())

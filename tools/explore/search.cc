@@ -34,7 +34,16 @@ Search::Search(Program& program, FaultLimits limits, const minibroker::Cluster& 
       cluster_(cluster),
       start_(start),
       go_on_(std::move(go_on)),
-      repeats_(repeats) {}
+      repeats_(repeats),
+      orders_(program) {}
+
+void Search::Frame::add(const SeenState& next_state) {
+  below.schedules = add_schedules(below.schedules, next_state.schedules);
+  for (const std::size_t step : unmet)
+    below.unmet[step] = add_schedules(below.unmet[step], next_state.schedules);
+  for (const auto& [step, count] : next_state.unmet)
+    below.unmet[step] = add_schedules(below.unmet[step], count);
+}
 
 void Search::join(SharedStates& others, int job) {
   others_ = &others;
@@ -65,14 +74,16 @@ void Search::go_back_to(const Schedule& path, std::vector<Frame>& stack) {
 void Search::push_frame(std::vector<Frame>& stack, std::uint64_t digest,
                         std::vector<Choice> choices) {
   const bool has_more = choices.size() > 1 || execution_->may_be_cut();
-  stack.push_back({digest, std::move(choices), 0, 0});
+  stack.push_back({digest, std::move(choices)});
+  stack.back().may_be_cut = execution_->may_be_cut();
   if (has_more && execution_->can_be_copied())
     stack.back().here = std::make_unique<const Execution>(*execution_);
 }
 
-void Search::remember(std::uint64_t digest, std::uint64_t schedules, std::size_t length) {
-  const auto [at, is_new] = seen_.try_emplace(digest, SeenState{schedules, length});
-  if (!is_new) at->second = {schedules, std::min(at->second.length, length)};
+void Search::remember(std::uint64_t digest, SeenState seen, std::size_t length) {
+  const auto [at, is_new] = seen_.try_emplace(digest);
+  seen.length = is_reduced() ? 0 : is_new ? length : std::min(at->second.length, length);
+  at->second = std::move(seen);
   if (others_ != nullptr) others_->remember(digest, at->second);
 }
 
@@ -104,63 +115,97 @@ std::uint64_t Search::run() {
   go_to(path);
   std::vector<Frame> stack;
   push_frame(stack, execution_->digest(), execution_->choices());
-  while (!is_stopped_) {
+  const bool ends_at_first = is_reduced();
+  while (!is_stopped_ && !(ends_at_first && best_)) {
     Frame& top = stack.back();
     if (top.next < top.choices.size()) {
       step_down(path, stack);
       if (++steps_ % 16 == 0) is_stopped_ = has_to_stop(stack);
       continue;
     }
-    const std::uint64_t schedules = top.schedules;
-    remember(top.digest, schedules, path.size());
+    const SeenState finished = std::move(top.below);
+    remember(top.digest, finished, path.size());
     stack.pop_back();
-    if (stack.empty()) return schedules;
+    if (stack.empty()) {
+      unmet_ = finished.unmet;
+      return finished.schedules;
+    }
     path.pop_back();
     is_at_path_ = false;
-    stack.back().schedules = add_schedules(stack.back().schedules, schedules);
+    stack.back().add(finished);
   }
-  return stack.front().schedules;
+  return stack.front().below.schedules;
+}
+
+void Search::count(Frame& frame, const SeenState& next_state) {
+  frame.add(next_state);
+  schedules_ = add_schedules(schedules_, next_state.schedules);
+}
+
+bool Search::skip_independent(const Schedule& path, std::vector<Frame>& stack,
+                              const Choice& choice) {
+  Frame& frame = stack.back();
+  // Only running a step shows its cut points.
+  if (!is_reduced() || path.empty() || (frame.may_be_cut && choice.kind == ChoiceKind::step))
+    return false;
+  const Transition* known = orders_.infer(stack[stack.size() - 2].digest, path.back(), choice);
+  const std::optional<SeenState> seen = known != nullptr ? find_seen(known->to, 0) : std::nullopt;
+  if (!seen) return false;
+  frame.unmet = known->unmet;
+  count(frame, *seen);
+  return true;
+}
+
+SeenState Search::finish_schedule(const Schedule& path) {
+  const std::size_t counted = execution_->history().back().unmet.size();
+  execution_->finish();
+  if (execution_->violation()) note(path);
+  SeenState end{1};
+  for (const std::size_t step : std::span(execution_->history().back().unmet).subspan(counted))
+    end.unmet[step] = 1;
+  return end;
 }
 
 // Takes the next choice of the last frame; a frame is added when it leads to a new state.
 void Search::step_down(Schedule& path, std::vector<Frame>& stack) {
   Frame& frame = stack.back();
-  if (!is_at_path_) go_back_to(path, stack);
   if (order_) {
     const std::size_t other = frame.next + order_->below(frame.choices.size() - frame.next);
     std::swap(frame.choices[frame.next], frame.choices[other]);
   }
   const Choice choice = frame.choices[frame.next++];
-  const bool may_be_cut = execution_->may_be_cut();
+  if (skip_independent(path, stack, choice)) return;
+  if (!is_at_path_) go_back_to(path, stack);
+  const Instant began = execution_->now();
   execution_->take(choice);
+  frame.unmet = execution_->history().back().unmet;
   ++executed_choices_;
   is_at_path_ = false;
   path.push_back(choice);
-  if (may_be_cut && choice.kind == ChoiceKind::step)
+  if (frame.may_be_cut && choice.kind == ChoiceKind::step)
     for (Choice& crash : crashes_in(*execution_, choice.index, limits_))
       frame.choices.push_back(std::move(crash));
-  const auto leave = [&](std::uint64_t schedules) {
-    frame.schedules = add_schedules(frame.schedules, schedules);
-    schedules_ = add_schedules(schedules_, schedules);
+  const auto leave = [&](const SeenState& next_state) {
+    count(frame, next_state);
     path.pop_back();
   };
   if (execution_->violation()) {
     note(path);
-    return leave(0);
+    return leave({});
   }
-  if (is_worse_than_best(path)) return leave(0);
+  if (is_worse_than_best(path)) return leave({});
   const std::uint64_t digest = execution_->digest();
-  if (const auto seen = find_seen(digest, path.size())) return leave(seen->schedules);
+  if (is_reduced()) orders_.record(frame.digest, digest, *execution_, began);
+  if (const auto seen = find_seen(digest, path.size())) return leave(*seen);
   std::vector<Choice> choices = execution_->choices();
   if (!choices.empty()) {
     is_at_path_ = true;
     push_frame(stack, digest, std::move(choices));
     return;
   }
-  execution_->finish();
-  if (execution_->violation()) note(path);
-  remember(digest, 1, path.size());
-  leave(1);
+  const SeenState end = finish_schedule(path);
+  remember(digest, end, path.size());
+  leave(end);
 }
 
 // Each branch counts as much as its siblings, whatever is behind it.

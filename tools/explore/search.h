@@ -2,6 +2,9 @@
 // was seen is not gone on from, unless this way there is shorter than the earlier one. A choice is
 // taken in a copy of the world before it; where a held request keeps a world from being copied, in
 // a copy of an earlier one, by taking again the choices since.
+//
+// A reduced search (FaultLimits::is_reduced) ends at its first counterexample, so it never returns
+// to a state for a shorter way there, and it runs only one order of two independent choices.
 #pragma once
 
 #include <cstdint>
@@ -13,6 +16,7 @@
 
 #include "protocol/base/random.h"
 #include "tools/explore/execution.h"
+#include "tools/explore/independence.h"
 #include "tools/explore/shared_states.h"
 
 namespace fencepost::scenario {
@@ -57,6 +61,8 @@ class Search {
   // state that was seen.
   std::uint64_t run();
 
+  // Of the schedules that run() has counted.
+  const UnmetCounts& unmet() const { return unmet_; }
   bool is_stopped() const { return is_stopped_; }
   const std::optional<Found>& best() const { return best_; }
   // By the digest of a state.
@@ -69,17 +75,27 @@ class Search {
     std::uint64_t digest = 0;
     std::vector<Choice> choices;
     std::size_t next = 0;
-    std::uint64_t schedules = 0;
+    SeenState below = {};                 // of the choices that are finished
+    std::vector<std::size_t> unmet = {};  // by the current choice
+    bool may_be_cut = false;
     // Where it stands; nothing when that cannot be copied, or nobody comes back to it.
     std::unique_ptr<const Execution> here = nullptr;
+
+    // Counts the schedules behind the current choice.
+    void add(const SeenState& next_state);
   };
 
   void step_down(Schedule& path, std::vector<Frame>& stack);
+  bool is_reduced() const { return limits_.is_reduced && !best_; }
+  // Counts the choice without running it, if the other order has shown where it leads.
+  bool skip_independent(const Schedule& path, std::vector<Frame>& stack, const Choice& choice);
+  SeenState finish_schedule(const Schedule& path);
+  void count(Frame& frame, const SeenState& next_state);
   void go_to(const Schedule& path);
   // `execution_` stands at the end of the path, whose last frame the stack ends with.
   void go_back_to(const Schedule& path, std::vector<Frame>& stack);
   void push_frame(std::vector<Frame>& stack, std::uint64_t digest, std::vector<Choice> choices);
-  void remember(std::uint64_t digest, std::uint64_t schedules, std::size_t length);
+  void remember(std::uint64_t digest, SeenState seen, std::size_t length);
   // What was seen of the state, unless it has to be gone on from again.
   std::optional<SeenState> find_seen(std::uint64_t digest, std::size_t length) const;
   bool has_to_stop(const std::vector<Frame>& stack) const;
@@ -99,6 +115,8 @@ class Search {
   bool is_at_path_ = false;               // it stands at the end of the current path
   std::unordered_map<std::uint64_t, SeenState> seen_;
   std::optional<Found> best_;
+  IndependentOrders orders_;
+  UnmetCounts unmet_;
   std::uint64_t schedules_ = 0;
   std::uint64_t executed_choices_ = 0;
   std::uint64_t executions_ = 0;

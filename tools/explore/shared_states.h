@@ -3,15 +3,20 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 
 namespace fencepost::scenario {
 
+// By index of Scenario::steps: in how many schedules its `expect` is not met.
+using UnmetCounts = std::map<std::size_t, std::uint64_t>;
+
 // What is known of a state that everything was run from.
 struct SeenState {
   std::uint64_t schedules = 0;  // complete ones that go on from it
   std::size_t length = 0;       // of the shortest way there, in choices
+  UnmetCounts unmet = {};       // of those schedules, from here on
   bool operator==(const SeenState&) const = default;
 };
 
@@ -27,8 +32,8 @@ class SharedStates {
 
   // By the digest of the state. Nothing unless somebody came there by at most `length` choices.
   std::optional<SeenState> find(std::uint64_t digest, std::size_t length) const;
-  // After 64 million states nothing more is remembered.
-  void remember(std::uint64_t digest, SeenState seen);
+  // After 64 million entries nothing more is remembered.
+  void remember(std::uint64_t digest, const SeenState& seen);
 
   // Tells all of them to end.
   void stop();

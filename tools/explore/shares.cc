@@ -46,6 +46,8 @@ std::uint64_t number_of(std::string_view text) {
   text += "executions " + hexadecimal(share.executions) + "\n";
   for (const auto& [step, is_expected] : share.answered)
     text += (is_expected ? "expected " : "unexpected ") + hexadecimal(step) + "\n";
+  for (const auto& [step, count] : share.unmet)
+    text += "unmet " + hexadecimal(step) + " " + hexadecimal(count) + "\n";
   if (share.is_stopped) text += "stopped \n";
   text += "schedules " + hexadecimal(share.schedules) + "\n";
   write_all(to, text);
@@ -60,7 +62,10 @@ void take_line(Share& all, std::string_view line) {
   if (word == "choices") all.executed_choices += number_of(rest);
   if (word == "executions") all.executions += number_of(rest);
   if (word == "expected" || word == "unexpected")
-    add_answers(all.answered, {{number_of(rest), word == "expected"}});
+    add_answers(all.answered, {{static_cast<std::size_t>(number_of(rest)), word == "expected"}});
+  if (word == "unmet")
+    all.unmet[static_cast<std::size_t>(number_of(rest))] +=
+        number_of(rest.substr(rest.find(' ') + 1));
   if (word == "stopped") all.is_stopped = true;
   if (word == "schedules") all.schedules = add_schedules(all.schedules, number_of(rest));
   if (word != "found") return;

@@ -21,6 +21,7 @@ struct Share {
   std::optional<Found> found;  // the best one
   AnsweredSteps answered;
   bool is_stopped = false;
+  UnmetCounts unmet = {};
 
   void take(Found other);
 };

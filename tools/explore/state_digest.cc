@@ -5,6 +5,9 @@
 // the state in which it crashed stands for them, with the moment of the crash. Of what is held,
 // what its sender was when it sent it. And what properties remember of actors: what came before may
 // forbid what comes next.
+//
+// A reduced search also leaves out what can have no further effect: the memory of an actor that has
+// ended, and the moment of the last crash once all partitions have failed over.
 #include <algorithm>
 
 #include "tools/explore/execution.h"
@@ -58,6 +61,7 @@ void add(Digest& digest, const Owners& owners, const PartitionState& partition) 
   for (const int id : partition.in_sync_replicas) digest.add(id);
   for (const int id : partition.eligible_leader_replicas) digest.add(-id);
   if (is_internal) return;
+  digest.add(partition.log_start_offset);
   digest.add(partition.last_stable_offset);
   digest.add(partition.high_watermark);
   digest.add(partition.log_end_offset);
@@ -146,10 +150,40 @@ std::uint64_t Execution::digest_of_sender(std::size_t actor) const {
   return digest.value();
 }
 
+// Snapshots do not show configs or features. The state in which they changed stands for them.
+void Execution::note_reconfiguration(const Step& step) {
+  if (!reconfigures_cluster(step)) return;
+  reconfigurations_.add(static_cast<std::int64_t>(digest()));
+  reconfigurations_.add(step.actor);
+  reconfigurations_.add(step.source);
+}
+
+bool Execution::is_gone_for_good(std::size_t actor) const {
+  return limits_.is_reduced && steps_behind(actor) == program_.actors()[actor].steps.size() &&
+         std::ranges::count(held_, static_cast<int>(actor), &Held::actor) == 0;
+}
+
+// The crashed broker will then cut its logs back to those of the new leaders, whatever it holds.
+bool Execution::has_failed_over() const {
+  if (!limits_.is_reduced || !program_.is_ordinary() || may_crash() || partitions_ == nullptr)
+    return false;
+  const auto is_unnoticed = [](const minibroker::BrokerState& it) {
+    return it.state != minibroker::NodeState::up && !it.is_fenced;
+  };
+  const auto is_unsettled = [](const PartitionState& it) {
+    return it.leader_id < 0 || it.high_watermark != it.log_end_offset;
+  };
+  return std::ranges::none_of(cluster_.brokers(), is_unnoticed) &&
+         std::ranges::none_of(*partitions_, is_unsettled);
+}
+
 void Execution::add_actors(Digest& digest) const {
   const Instant now = stage_.now();
   for (std::size_t actor = 0; actor < actors_.size(); ++actor) {
-    add_progress(digest, actor);
+    if (is_gone_for_good(actor))
+      digest.add("ended");
+    else
+      add_progress(digest, actor);
     digest.add(rough(now - actors_[actor].last_step, std::chrono::seconds(10)));
   }
   digest.add(static_cast<std::int64_t>(barriers_done_));
@@ -163,6 +197,9 @@ void Execution::add_actors(Digest& digest) const {
   for (const int count : {used_.crashes, used_.held, used_.held_markers, used_.lost_replies})
     digest.add(count);
   for (const int it : clock_used_) digest.add(it);
+  if (limits_.steps) digest.add(static_cast<std::int64_t>(history_.size()));
+  digest.add(static_cast<std::int64_t>(reconfigurations_.value()));
+  if (crashes_.empty() || has_failed_over()) return;
   for (const std::uint64_t it : crashes_) digest.add(static_cast<std::int64_t>(it));
 }
 
@@ -171,7 +208,8 @@ std::uint64_t Execution::digest() const {
   add_actors(digest);
   const Instant now = stage_.now();
   const std::vector<minibroker::TransactionState> transactions = cluster_.transactions();
-  const Owners owners = owners_of(transactions, stage_.actors());
+  const Owners owners =
+      program_.names_producer_ids() ? Owners{} : owners_of(transactions, stage_.actors());
   for (const minibroker::TransactionState& it : transactions) add(digest, owners, it, now);
   for (const minibroker::GroupState& it : cluster_.groups()) add(digest, owners, it);
   if (partitions_ != nullptr)
@@ -180,7 +218,11 @@ std::uint64_t Execution::digest() const {
     digest.add(static_cast<std::int64_t>(it.state));
     digest.add(it.is_fenced);
   }
-  for (const auto& [name, actor] : stage_.actors()) add(digest, owners, *actor);
+  for (std::size_t i = 0; i < actors_.size(); ++i) {
+    const auto actor = stage_.actors().find(program_.actors()[i].name);
+    if (actor != stage_.actors().end() && !is_gone_for_good(i)) add(digest, owners, *actor->second);
+  }
+  cluster_.faults().add_to(digest);
   for (const auto& [name, property] : properties_) property->add_memory(digest);
   if (may_lose_unsynced()) digest.add(static_cast<std::int64_t>(cluster_.disk_digest()));
   digest.add(rough(now - start_, std::chrono::seconds(10)));

@@ -335,6 +335,13 @@ TEST_CASE("Every API that a verb sends has its line, request and answer", "[tool
       "  - C.leave_group:\n  - C.offset_delete: {partitions: in-0}\n  - C.describe_groups: h\n"
       "  - D.join: {group: i, topics: in, protocol: consumer}\n"
       "  - R.list_offsets: state-0\n  - R.fetch: state-0\n"
+      "  - O.list_transactions:\n  - O.create_partitions: {topic: more, partitions: 2}\n"
+      "  - O.alter_configs: {topic: more, set: {retention.ms: 1h}}\n"
+      "  - O.describe_configs: {topic: more, key: retention.ms}\n  - O.delete_topics: more\n"
+      "  - O.update_features: {feature: transaction.version, level: 2}\n  - O.delete_groups: h\n"
+      "  - {O.elect_leaders: in-0, expect: ELECTION_NOT_NEEDED}\n"
+      "  - O.alter_partition_reassignments: {partition: in-0, replicas: 1}\n"
+      "  - O.list_partition_reassignments: in-0\n"
       "  - R.delete_records: {of: in-0, before: 0}\n"));
   INFO(ran.text);
   CHECK(ran.ok);

@@ -413,9 +413,9 @@ TEST_CASE("A number that its request cannot carry is reported", "[tools][scenari
 TEST_CASE("What would keep a run busy for minutes is refused", "[tools][scenario]") {
   const std::string month = "steps: [{clock.advance: 30d}]\n";
   CHECK(mistakes_in("title: t\n" + month).empty());
-  CHECK(contains(mistakes_in("title: t\nbrokers: 3\n" + month), "at most 1d can pass in a step"));
+  CHECK(contains(mistakes_in("title: t\nbrokers: 3\n" + month), "at most 14d can pass in a step"));
   CHECK(contains(mistakes_in("title: t\nbrokers: 3\nexplore: {clock: 30d}\nsteps: [{note: x}]\n"),
-                 "x.yaml:3:10: with more than one broker at most 1d"));
+                 "x.yaml:3:10: with more than one broker at most 14d"));
   CHECK(contains(mistakes_in("title: t\nsettings: {transaction.state.log.num.partitions: "
                              "2147483647}\nsteps: [{note: x}]\n"),
                  "has to be a whole number from 1 to 1000"));

@@ -28,19 +28,9 @@ TEST_CASE("scenarios/scenario.schema.json is what the verb table says", "[tools]
   CHECK(text_of_course("scenario.schema.json") == scenario_schema());
 }
 
-TEST_CASE("The scenario reference has the verb table, and a row for each property",
-          "[tools][scenario]") {
-  std::string table = "| verb | what it does | what `expect` can name |\n|---|---|---|\n";
-  for (const VerbSpec& verb : actor_verbs()) {
-    std::string values;
-    for (const ReturnSpec& value : verb.returns)
-      values += (values.empty() ? "" : ", ") + std::string(value.name);
-    table +=
-        "| " + std::string(verb.name) + " | " + std::string(verb.meaning) + " | " + values + " |\n";
-  }
+TEST_CASE("The reference has every verb and every property", "[tools][scenario]") {
+  CHECK(text_of_course("VERBS.md") == verb_reference());
   const std::string readme = text_of_course("REFERENCE.md");
-  INFO(table);
-  CHECK(readme.find(table + "\n") != std::string::npos);
   for (const std::string& name : property_names()) {
     INFO(name);
     CHECK(readme.find("\n| " + name + " | ") != std::string::npos);

@@ -93,10 +93,14 @@ class StepChecker {
     }
     for (const char* name : {"input", "snapshots"})
       if (const auto topic = step.arguments.text(name)) check_topic(step.place, *topic, 0);
-    if (step.verb->name != "create_topics") return;
+    const auto changed = step.actor.empty() ? std::nullopt : step.arguments.text("topic");
+    if (changed) check_topic(step.place, *changed, 0);
+    if (changed && step.arguments.has("broker"))
+      mistakes_.add(step.place, "give 'topic' or 'broker', not both");
+    if (step.verb->name != "create_topics" && step.verb->name != "create_partitions") return;
     // One that exists stays as it is, and below 0 the brokers decide.
     const int count = static_cast<int>(step.arguments.integer("partitions").value_or(1));
-    int& known = topics_[step.arguments.text("name").value_or("")];
+    int& known = topics_[changed.value_or(step.arguments.text("name").value_or(""))];
     known = std::max(known, count < 0 ? partitions_unknown : count);
   }
 
@@ -217,14 +221,14 @@ class StepChecker {
     return nullptr;
   }
 
-  // Replicas ask their leaders for news twice a second, and a day of that is ten seconds of work.
+  // Idle replication is skipped, but followers that are cut off or hit by a rule keep retrying.
   void check_time(const Step& step, std::optional<Duration> time) {
-    constexpr Duration longest = std::chrono::hours(24);
+    constexpr Duration longest = std::chrono::hours(24 * 14);
     if (time <= longest) return;
     for (const Variant& variant : scenario_.variants)
       if (step.runs_in(variant.name) && variant.brokers.value_or(scenario_.brokers) > 1)
         return mistakes_.add(step.place,
-                             "with more than one broker at most 1d can pass in a step; make what "
+                             "with more than one broker at most 14d can pass in a step; make what "
                              "is waited for shorter by a setting");
   }
 
@@ -301,7 +305,7 @@ class StepChecker {
         if (step.arguments.has(name))
           mistakes_.add(step.place, in_quotes(name) + " is of the classic protocol only");
     if (verb == "init_producer_id") producers_.insert(step.actor);
-    if (takes_group) groups_.insert(step.actor);
+    if (takes_group && verb != "delete_groups") groups_.insert(step.actor);
     if (verb == "crash" && !step.actor.empty() && step.only.empty()) {
       producers_.erase(step.actor);
       groups_.erase(step.actor);

@@ -11,4 +11,5 @@ scenario_sources += files(
   'parse_blocks.cc',
   'parse_relay.cc',
   'parse_teaching.cc',
+  'verb_reference.cc',
 )

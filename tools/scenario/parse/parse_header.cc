@@ -4,6 +4,7 @@
 
 #include "minibroker/config/topic_configuration.h"
 #include "minibroker/era.h"
+#include "tools/scenario/parse/feature_levels.h"
 #include "tools/scenario/parse/parser_parts.h"
 #include "tools/scenario/parse/settings.h"
 #include "tools/scenario/parse/values.h"
@@ -35,10 +36,11 @@ class HeaderParser {
     if (const Node* node = root_.find("as_version")) scenario_.as_version = parse_era(*node);
     if (const Node* node = root_.find("defect")) scenario_.defect = parse_defect(*node);
     if (const Node* node = root_.find("settings")) scenario_.settings = parse_settings(*node);
+    parse_features(root_, scenario_.settings);
     if (const Node* node = root_.find("topics")) parse_topics(*node);
     parse_variants();
     if (mistakes_.empty())
-      for (const Variant& variant : scenario_.variants) check_topics(variant);
+      for (const Variant& variant : scenario_.variants) check_cluster(variant);
     if (const Node* node = root_.find("always")) scenario_.always = parse_properties(*node);
     if (const Node* node = root_.find("finally")) scenario_.finally = parse_properties(*node);
     if (const Node* node = root_.find("expect")) parse_broken(*node);
@@ -100,6 +102,16 @@ class HeaderParser {
     return settings;
   }
 
+  void parse_features(const Node& owner, std::map<std::string, std::string>& settings) {
+    const Node* node = owner.find("features");
+    if (node == nullptr) return;
+    if (!node->is_map())
+      mistakes_.add(node->place, "'features' has to be a map such as {transaction.version: 1}");
+    for (const Node::Entry& entry : node->entries)
+      if (const auto level = mistakes_.text_of(entry.value, entry.key))
+        settings[std::string(feature_prefix) + entry.key] = *level;
+  }
+
   void parse_topics(const Node& node) {
     if (!node.is_map()) mistakes_.add(node.place, "'topics' has to be a map: name: {settings}");
     for (const Node::Entry& entry : node.entries) parse_topic(entry);
@@ -127,13 +139,22 @@ class HeaderParser {
     scenario_.topics.push_back(std::move(topic));
   }
 
-  // As the brokers of the variant would: they take a topic or refuse it.
-  void check_topics(const Variant& variant) {
+  // As the brokers of the variant would: they accept or reject each topic and feature level.
+  void check_cluster(const Variant& variant) {
     const minibroker::ClusterSettings settings =
         cluster_settings(scenario_, variant, std::nullopt, std::nullopt);
     const std::string where = variant.name.empty() ? "" : " (variant '" + variant.name + "')";
     for (const auto& [index, problem] : minibroker::topic_problems(settings))
       mistakes_.add(root_.find("topics")->entries.at(index).place, problem + where);
+    std::map<std::string, std::string> given = variant.settings;
+    given.insert(scenario_.settings.begin(), scenario_.settings.end());
+    for (const auto& [key, level] : given) {
+      minibroker::ClusterSettings scratch = settings;
+      const Node* features = variant.settings.contains(key) ? nullptr : root_.find("features");
+      if (const auto set = apply_feature_level(scratch, key, level); set && !set->ok())
+        mistakes_.add(features != nullptr ? features->place : variant.place,
+                      set->error().text + where);
+    }
   }
 
   void parse_variants() {
@@ -160,6 +181,7 @@ class HeaderParser {
     if (const Node* settings = node.find("settings")) variant.settings = parse_settings(*settings);
     if (const Node* premise = node.find("premise"))
       variant.premise = mistakes_.text_of(*premise, "premise").value_or("");
+    parse_features(node, variant.settings);
     if (const Node* fence = node.find("fence")) variant.fence = parse_fence(*fence);
     if (variant.name.empty() || is_word_of_expect(variant.name))
       mistakes_.add(node.place, "a variant cannot be called '" + variant.name +
@@ -170,12 +192,35 @@ class HeaderParser {
     scenario_.variants.push_back(std::move(variant));
   }
 
-  // What an expectation by variant could be taken for.
+  // What an expectation by variant could be taken for. The list never grows, so that a new verb
+  // breaks no file: where a variant is called like a newer value, the name means the variant.
   static bool is_word_of_expect(const std::string& name) {
-    return name == "otherwise" || name == "error" || name == "broken" ||
-           std::ranges::any_of(actor_verbs(), [&name](const VerbSpec& verb) {
-             return verb.find_return(name) != nullptr;
-           });
+    static const std::set<std::string_view> reserved{"otherwise",
+                                                     "error",
+                                                     "broken",
+                                                     "producer_id",
+                                                     "producer_epoch",
+                                                     "offset",
+                                                     "node",
+                                                     "generation",
+                                                     "leader",
+                                                     "partitions",
+                                                     "offsets",
+                                                     "state",
+                                                     "members",
+                                                     "records",
+                                                     "aborted",
+                                                     "high_watermark",
+                                                     "last_stable_offset",
+                                                     "open",
+                                                     "producers",
+                                                     "low_watermark",
+                                                     "topics",
+                                                     "brokers",
+                                                     "transaction_version",
+                                                     "target",
+                                                     "fenced_commits"};
+    return reserved.contains(name);
   }
 
   Fence parse_fence(const Node& node) {
@@ -258,13 +303,13 @@ class HeaderParser {
 }  // namespace
 
 std::vector<std::string> scenario_keys() {
-  return {"title",  "question", "look",  "topics",   "brokers",      "as_version",
-          "defect", "settings", "seed",  "variants", "always",       "finally",
-          "expect", "explore",  "steps", "relay",    "predict_title"};
+  return {"title",  "question", "look",  "topics",   "brokers",       "as_version",
+          "defect", "settings", "seed",  "variants", "always",        "finally",
+          "expect", "explore",  "steps", "relay",    "predict_title", "features"};
 }
 
 std::vector<std::string> variant_keys() {
-  return {"name", "as_version", "brokers", "defect", "fence", "settings", "premise"};
+  return {"name", "as_version", "brokers", "defect", "fence", "settings", "premise", "features"};
 }
 
 void parse_header(const Node& root, Scenario& scenario, Mistakes& mistakes) {

@@ -33,7 +33,9 @@ Json duration_schema() {
 
 Json argument_schema(const ArgumentSpec& spec) {
   const Json text = {{"type", Json::array({"string", "number", "boolean"})}};
-  const Json partition = {{"type", "string"}, {"pattern", "^.+-[0-9]+$"}};
+  const Json partition = {{"type", "string"}, {"pattern", R"(^.+-([0-9]|\$[A-Za-z]+)+$)"}};
+  // In a `repeat`, a counter such as $i can stand for a number.
+  const Json number = {{"type", Json::array({"integer", "string"})}, {"pattern", R"(\$[A-Za-z])"}};
   switch (spec.type) {
     case ArgumentType::text:
       return text;
@@ -43,7 +45,7 @@ Json argument_schema(const ArgumentSpec& spec) {
     case ArgumentType::int16:
     case ArgumentType::int32:
     case ArgumentType::int64:
-      return {{"type", "integer"}};
+      return number;
     case ArgumentType::boolean:
       return {{"type", "boolean"}};
     case ArgumentType::duration:
@@ -59,7 +61,7 @@ Json argument_schema(const ArgumentSpec& spec) {
     case ArgumentType::offsets:
       return {{"type", Json::array({"object", "string"})},
               {"pattern", "^consumed$"},
-              {"additionalProperties", {{"type", "integer"}}}};
+              {"additionalProperties", number}};
     case ArgumentType::brokers:
       return one_or_list({{"type", "integer"}});
     case ArgumentType::settings:
@@ -126,6 +128,11 @@ Json settings_schema() {
   return {{"type", "object"}, {"properties", properties}, {"additionalProperties", false}};
 }
 
+Json features_schema() {
+  return described("feature levels, such as transaction.version: 1",
+                   {{"type", "object"}, {"additionalProperties", {{"type", "integer"}}}});
+}
+
 Json topic_schema() {
   Json properties = {{"partitions", {{"type", "integer"}, {"minimum", 1}}},
                      {"replication_factor", {{"type", "integer"}, {"minimum", 1}}}};
@@ -158,6 +165,7 @@ Json variant_schema() {
             {"defect", defect_schema()},
             {"brokers", {{"type", "integer"}, {"minimum", 1}}},
             {"fence", {{"enum", Json::array({"none", "generation"})}}},
+            {"features", features_schema()},
             {"settings", settings_schema()}}},
           {"required", Json::array({"name"})},
           {"additionalProperties", false}};
@@ -216,6 +224,7 @@ std::string scenario_schema() {
                          {"defect", defect_schema()},
                          {"brokers", {{"type", "integer"}, {"minimum", 1}}},
                          {"as_version", era_schema()},
+                         {"features", features_schema()},
                          {"settings", settings_schema()},
                          {"seed", {{"type", "integer"}, {"minimum", 0}}},
                          {"variants", {{"type", "array"}, {"items", variant_schema()}}},

@@ -9,6 +9,7 @@
 #include "minibroker/config/config_keys.h"
 #include "minibroker/config/configuration.h"
 #include "protocol/base/text.h"
+#include "tools/scenario/parse/feature_levels.h"
 #include "tools/scenario/parse/values.h"
 
 namespace fencepost::scenario {
@@ -71,6 +72,8 @@ std::string topic_setting_value(const std::string& name, const std::string& valu
 
 Result<void> apply_setting(minibroker::ClusterSettings& settings, const std::string& name,
                            const std::string& value) {
+  // The parser checks levels against the file's release; --as-version may name one without them.
+  if (apply_feature_level(settings, name, value).has_value()) return {};
   if (name == load_time_name) return apply_load_time(settings, value);
   if (name == first_epoch_name) return apply_first_epoch(settings, value);
   const Result<Duration> duration = parse_duration(value);

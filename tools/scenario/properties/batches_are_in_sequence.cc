@@ -1,5 +1,6 @@
 // The batches of a producer are in the log in the order of their sequence numbers, without gaps and
 // without repeats. What the log no longer holds, or a leader never knew, leaves nothing to compare.
+#include "tools/scenario/properties/log_cursor.h"
 #include "tools/scenario/properties/property.h"
 
 namespace fencepost::scenario {
@@ -12,8 +13,8 @@ class BatchesAreInSequence : public PropertyOf<BatchesAreInSequence> {
  public:
   void observe(const StepFacts& facts) override {
     for (const minibroker::PartitionState& partition : facts.partitions) {
-      std::map<std::pair<std::int64_t, std::int16_t>, std::int64_t> next;
-      for (const BatchSummary& batch : partition.batches) {
+      auto& [cursor, next] = logs_.of(partition);
+      for (const BatchSummary& batch : cursor.read(partition)) {
         if (batch.producer_id < 0 || batch.base_sequence < 0) continue;
         const auto [at, is_first] =
             next.try_emplace({batch.producer_id, batch.producer_epoch}, batch.base_sequence);
@@ -30,6 +31,12 @@ class BatchesAreInSequence : public PropertyOf<BatchesAreInSequence> {
   std::optional<std::string> broken() const override { return broken_; }
 
  private:
+  struct Log {
+    LogCursor cursor;
+    std::map<std::pair<std::int64_t, std::int16_t>, std::int64_t> next;  // by producer and epoch
+  };
+
+  ByPartition<Log> logs_;
   std::optional<std::string> broken_;
 };
 

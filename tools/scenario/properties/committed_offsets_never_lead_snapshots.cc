@@ -1,5 +1,6 @@
 // No committed offset of an input partition is ahead of the snapshot that a new owner would load
 // from the snapshot partition of the same index: what lies between would be lost for ever.
+#include "tools/scenario/properties/log_cursor.h"
 #include "tools/scenario/properties/property.h"
 #include "tools/scenario/properties/snapshots.h"
 
@@ -22,14 +23,13 @@ class CommittedOffsetsNeverLeadSnapshots : public PropertyOf<CommittedOffsetsNev
  private:
   // What a new owner has read of the input by its snapshots, 0 when none of them is committed.
   // Nothing when they do not say it, were removed on purpose, or nobody has written any.
-  static std::optional<std::int64_t> loaded_offset(const minibroker::PartitionState& partition) {
-    const std::int64_t end = partition.last_stable_offset;
-    std::optional<std::int64_t> loaded;
-    for (const auto& [key, value] : committed_state(partition, end))
-      if (const auto offset = snapshot_offset(value))
-        loaded = std::max(loaded.value_or(*offset), *offset);
-    const bool is_unwritten = partition.batches.empty();
-    if (loaded || is_unwritten || has_committed_records(partition, end)) return loaded;
+  std::optional<std::int64_t> loaded_offset(const minibroker::PartitionState& partition) {
+    Log& log = logs_.of(partition);
+    for (const minibroker::BatchSummary& batch : log.cursor.read_stable(partition))
+      if (is_committed_data(batch))
+        for (const std::string& text : batch.records) log.take(shown_record(text));
+    if (!log.offsets.empty()) return *log.offsets.rbegin();
+    if (partition.batches.empty() || log.has_records) return std::nullopt;
     return 0;
   }
 
@@ -48,6 +48,22 @@ class CommittedOffsetsNeverLeadSnapshots : public PropertyOf<CommittedOffsetsNev
     }
   }
 
+  struct Log {
+    LogCursor cursor;
+    bool has_records = false;
+    std::map<std::string, std::optional<std::int64_t>> by_key;
+    std::multiset<std::int64_t> offsets;  // the values of by_key
+
+    void take(const KeyValue& record) {
+      has_records = true;
+      std::optional<std::int64_t>& offset = by_key[record.key.value_or("")];
+      if (offset) offsets.erase(offsets.find(*offset));
+      offset = snapshot_offset(record.value.value_or(""));
+      if (offset) offsets.insert(*offset);
+    }
+  };
+
+  ByPartition<Log> logs_;
   std::optional<std::string> broken_;
 };
 

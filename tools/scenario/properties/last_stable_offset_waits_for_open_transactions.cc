@@ -1,4 +1,5 @@
 // The last stable offset never passes an open transaction: what is above it may still be aborted.
+#include "tools/scenario/properties/log_cursor.h"
 #include "tools/scenario/properties/property.h"
 
 namespace fencepost::scenario {
@@ -10,10 +11,9 @@ class LastStableOffsetWaitsForOpenTransactions
  public:
   void observe(const StepFacts& facts) override {
     for (const minibroker::PartitionState& partition : facts.partitions)
-      for (const minibroker::BatchSummary& batch : partition.batches) {
-        if (broken_ || batch.state != minibroker::BatchState::open ||
-            batch.base_offset >= partition.last_stable_offset)
-          continue;
+      for (const minibroker::BatchSummary& batch :
+           logs_.of(partition).cursor.read(partition, partition.last_stable_offset)) {
+        if (broken_ || batch.state != minibroker::BatchState::open) continue;
         broken_ = "the last stable offset of " + partition.topic + "-" +
                   std::to_string(partition.index) + " is " +
                   std::to_string(partition.last_stable_offset) +
@@ -24,6 +24,11 @@ class LastStableOffsetWaitsForOpenTransactions
   std::optional<std::string> broken() const override { return broken_; }
 
  private:
+  struct Log {
+    LogCursor cursor;
+  };
+
+  ByPartition<Log> logs_;
   std::optional<std::string> broken_;
 };
 

@@ -10,8 +10,8 @@ using minibroker::PartitionState;
 
 bool LogCursor::is_outdated(const PartitionState& partition) const {
   if (count_ == 0) return false;
-  return partition.leader_epoch != leader_epoch_ || partition.batches.size() < count_ ||
-         partition.batches[count_ - 1].base_offset != last_base_offset_ ||
+  return partition.leader_epoch != leader_epoch_ || partition.batches.size() < size_ ||
+         partition.batches[size_ - 1].base_offset != last_base_offset_ ||
          partition.last_stable_offset < last_stable_offset_;
 }
 
@@ -20,7 +20,8 @@ LogCursor::Batches LogCursor::read(const PartitionState& partition, std::int64_t
   const Batches taken(rest.begin(),
                       std::ranges::lower_bound(rest, end, {}, &BatchSummary::base_offset));
   count_ += taken.size();
-  if (!taken.empty()) last_base_offset_ = taken.back().base_offset;
+  size_ = partition.batches.size();
+  if (size_ != 0) last_base_offset_ = partition.batches.back().base_offset;
   last_stable_offset_ = partition.last_stable_offset;
   leader_epoch_ = partition.leader_epoch;
   return taken;

@@ -2,9 +2,11 @@
 // step.
 #pragma once
 
+#include <map>
 #include <span>
 
 #include "minibroker/events.h"
+#include "protocol/topic_partition.h"
 
 namespace fencepost::scenario {
 
@@ -26,9 +28,32 @@ class LogCursor {
 
  private:
   std::size_t count_ = 0;
+  // The log as it was at the last read.
+  std::size_t size_ = 0;
   std::int64_t last_base_offset_ = -1;
   std::int64_t last_stable_offset_ = 0;
   std::int32_t leader_epoch_ = -1;
+};
+
+// What a property has gathered from each partition. `State` has a LogCursor `cursor`.
+template <class State>
+class ByPartition {
+ public:
+  // Starts over with an empty state if the log has been rewritten.
+  State& of(const minibroker::PartitionState& partition) {
+    const TopicPartition name{partition.topic, partition.index};
+    if (partition.batches.empty()) {  // as most are: they should cost nothing in a copy
+      states_.erase(name);
+      return empty_;
+    }
+    State& state = states_[name];
+    if (state.cursor.is_outdated(partition)) state = {};
+    return state;
+  }
+
+ private:
+  std::map<TopicPartition, State> states_;
+  State empty_;
 };
 
 // The batch with that base offset, or nullptr.

@@ -1,6 +1,7 @@
 // A transaction has one marker in each of its partitions. It may rightly have two where a
 // coordinator has crashed or an answer between brokers was lost: a scenario without those can watch
 // this.
+#include "tools/scenario/properties/log_cursor.h"
 #include "tools/scenario/properties/property.h"
 
 namespace fencepost::scenario {
@@ -14,8 +15,8 @@ class MarkersComeOnce : public PropertyOf<MarkersComeOnce> {
  public:
   void observe(const StepFacts& facts) override {
     for (const minibroker::PartitionState& partition : facts.partitions) {
-      std::map<std::int64_t, BatchSummary> last;  // by producer id
-      for (const BatchSummary& batch : partition.batches) {
+      auto& [cursor, last] = logs_.of(partition);
+      for (const BatchSummary& batch : cursor.read(partition)) {
         const auto before = last.find(batch.producer_id);
         if (!broken_ && before != last.end() && is_marker(batch) &&
             before->second.state == batch.state &&
@@ -36,6 +37,12 @@ class MarkersComeOnce : public PropertyOf<MarkersComeOnce> {
     return batch.state == BatchState::commit_marker || batch.state == BatchState::abort_marker;
   }
 
+  struct Log {
+    LogCursor cursor;
+    std::map<std::int64_t, BatchSummary> last;  // by producer id
+  };
+
+  ByPartition<Log> logs_;
   std::optional<std::string> broken_;
 };
 

@@ -1,13 +1,12 @@
 // The last visible snapshot of a key is its newest: no older state lies on top of it. Newest is the
 // one that carries the highest input offset (@N), also after compaction has removed it.
+#include "tools/scenario/properties/log_cursor.h"
 #include "tools/scenario/properties/property.h"
 #include "tools/scenario/properties/snapshots.h"
 
 namespace fencepost::scenario {
 
 namespace {
-
-using minibroker::BatchState;
 
 class NewestSnapshotSurvives : public PropertyOf<NewestSnapshotSurvives> {
  public:
@@ -30,27 +29,33 @@ class NewestSnapshotSurvives : public PropertyOf<NewestSnapshotSurvives> {
  private:
   void look_at(const minibroker::PartitionState& partition) {
     std::map<std::string, std::int64_t>& newest = newest_[{partition.topic, partition.index}];
-    for (const minibroker::BatchSummary& batch : partition.batches) {
-      if (batch.state != BatchState::plain && batch.state != BatchState::committed) continue;
-      if (batch.base_offset >= partition.last_stable_offset) continue;
+    auto& [cursor, stale] = logs_.of(partition);
+    for (const minibroker::BatchSummary& batch : cursor.read_stable(partition)) {
+      if (!is_committed_data(batch)) continue;
       for (const std::string& text : batch.records) {
         const KeyValue record = shown_record(text);
+        if (!record.key) continue;
+        stale.erase(*record.key);
         const auto offset = snapshot_offset(record.value.value_or(""));
-        if (!record.key || !offset) continue;
+        if (!offset) continue;
         const auto [at, is_new] = newest.emplace(*record.key, *offset);
         at->second = std::max(at->second, *offset);
+        if (*offset < at->second) stale[*record.key] = *record.value;
       }
     }
-    for (const auto& [key, value] : committed_state(partition, partition.last_stable_offset)) {
-      const auto offset = snapshot_offset(value);
-      const auto at = newest.find(key);
-      if (broken_ || !offset || at == newest.end() || *offset >= at->second) continue;
-      broken_ = "the last visible snapshot of " + key + " in " + partition.topic + "-" +
-                std::to_string(partition.index) + " is " + value + "; a newer one, @" +
-                std::to_string(at->second) + ", came before it";
-    }
+    if (broken_ || stale.empty()) return;
+    const auto& [key, value] = *stale.begin();
+    broken_ = "the last visible snapshot of " + key + " in " + partition.topic + "-" +
+              std::to_string(partition.index) + " is " + value + "; a newer one, @" +
+              std::to_string(newest.at(key)) + ", came before it";
   }
 
+  struct Log {
+    LogCursor cursor;
+    std::map<std::string, std::string> stale;  // last values that are not the newest, by key
+  };
+
+  ByPartition<Log> logs_;
   std::map<TopicPartition, std::map<std::string, std::int64_t>> newest_;  // by key
   std::optional<std::string> broken_;
 };

@@ -48,6 +48,11 @@ class OperationsAreLinearizable : public PropertyOf<OperationsAreLinearizable> {
  private:
   void take(const WriteFact& write) {
     std::vector<WriteFact>& before = acknowledged_[write.partition];
+    std::int64_t& highest = highest_.try_emplace(write.partition, -1).first->second;
+    if (write.base_offset > highest) {
+      highest = write.base_offset;
+      return before.push_back(write);
+    }
     for (const WriteFact& it : before) {
       // The same batch again is the same write.
       const bool is_same = it.base_offset == write.base_offset && write.producer_id >= 0 &&
@@ -62,13 +67,15 @@ class OperationsAreLinearizable : public PropertyOf<OperationsAreLinearizable> {
   }
 
   void look_for_acknowledged(const ReadFact& read, bool is_compacted) {
+    // In a compacted topic a newer record of the key may have taken a record's place.
+    const auto identity = [is_compacted](const KeyValue& it) {
+      return std::pair(it.key, is_compacted ? std::nullopt : it.value);
+    };
+    std::set<std::pair<std::optional<std::string>, std::optional<std::string>>> shown;
+    for (const KeyValue& it : read.records) shown.insert(identity(it));
     for (const WriteFact& write : acknowledged_[read.partition])
       for (const KeyValue& record : write.records) {
-        const bool is_there = std::ranges::any_of(read.records, [&](const KeyValue& it) {
-          // A newer record of the key may have taken its place.
-          return is_compacted ? it.key == record.key : it == record;
-        });
-        if (broken_ || is_there) continue;
+        if (broken_ || shown.contains(identity(record))) continue;
         broken_ = write.actor + " was told that " + text_of(record) + " is at offset " +
                   std::to_string(write.base_offset) + " of " + to_string(read.partition) +
                   ", and a read that came later does not show it";
@@ -86,6 +93,7 @@ class OperationsAreLinearizable : public PropertyOf<OperationsAreLinearizable> {
 
   std::map<TopicPartition, std::vector<WriteFact>> acknowledged_;
   std::map<std::pair<TopicPartition, bool>, std::vector<KeyValue>> shown_;  // by isolation
+  std::map<TopicPartition, std::int64_t> highest_;                          // acknowledged offset
   std::optional<std::string> broken_;
 };
 

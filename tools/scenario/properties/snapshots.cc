@@ -50,12 +50,6 @@ std::map<std::string, std::string> committed_state(const minibroker::PartitionSt
   return state;
 }
 
-bool has_committed_records(const minibroker::PartitionState& partition, std::int64_t end) {
-  return std::ranges::any_of(partition.batches, [end](const BatchSummary& batch) {
-    return is_visible(batch, end) && !batch.records.empty();
-  });
-}
-
 bool is_snapshot_topic(const Scenario& scenario, const std::string& topic) {
   for (const auto& declared : scenario.topics) {
     const auto policy = declared.config.find("cleanup.policy");

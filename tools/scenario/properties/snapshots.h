@@ -17,8 +17,6 @@ std::optional<std::int64_t> snapshot_offset(const std::string& value);
 // The last committed value of each key among the records below `end`; a tombstone removes the key.
 std::map<std::string, std::string> committed_state(const minibroker::PartitionState& partition,
                                                    std::int64_t end);
-// Whether there is any committed record below `end`, be it a tombstone.
-bool has_committed_records(const minibroker::PartitionState& partition, std::int64_t end);
 // Whether the scenario declares the topic as compacted: those hold snapshots.
 bool is_snapshot_topic(const Scenario& scenario, const std::string& topic);
 // "k1=s1" as the cluster shows records; a tombstone is "k1=null".

@@ -7,6 +7,7 @@
 #include "protocol/records/record_batch.h"
 #include "tools/scenario/report/shown_apis.h"
 #include "tools/scenario/report/wire_text.h"
+#include "tools/scenario/verbs/operator_responses.h"
 
 namespace fencepost::scenario {
 
@@ -239,7 +240,7 @@ std::string records_text(const SharedBytes& bytes) {
 
 ShownAnswer shown_answer(ApiKey key, int version, const SharedBytes& body,
                          const TopicNames& names) {
-  ShownAnswer shown;
+  ShownAnswer shown = shown_operator_answer(key, version, body);
   if (is_refused_version(key, body)) version = 0;
   with_shown_api(key, [&]<class Request>(std::type_identity<Request>) {
     shown = decoded_answer<typename Request::Response>(body, version, names);

@@ -15,8 +15,8 @@ client::ClusterClientOptions options_of(const std::string& name, const World& wo
 }
 
 const VerbAction* find_action(std::string_view verb) {
-  for (const auto& group :
-       {producer_actions(), group_actions(), read_actions(), admin_actions(), processor_actions()})
+  for (const auto& group : {producer_actions(), group_actions(), read_actions(), admin_actions(),
+                            processor_actions(), operator_actions()})
     for (const VerbAction& it : group)
       if (it.verb == verb) return &it;
   return nullptr;

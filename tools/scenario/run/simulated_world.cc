@@ -163,9 +163,10 @@ class SimulatedWorld : public World {
   bool run_until(const std::function<bool()>& done) override {
     // Far more than any scenario needs; a client that asks again for ever ends here.
     constexpr int rounds_max = 2'000'000;
+    run_ready();
     for (int round = 0; round < rounds_max; ++round) {
-      run_ready();
       if (done()) return true;
+      if (const auto timer = clock_.next_deadline()) cluster_.skip_idle_replication(*timer);
       const std::optional<Instant> next = next_deadline();
       if (!next) return false;
       move_to(*next);
@@ -182,7 +183,6 @@ class SimulatedWorld : public World {
       if (!arrival) return;
       const std::optional<Instant> next = next_deadline();
       move_to(next ? std::min(*next, *arrival) : *arrival);
-      run_ready();
     }
   }
 
@@ -190,13 +190,12 @@ class SimulatedWorld : public World {
     const Instant end = clock_.now() + duration;
     run_ready();
     while (true) {
+      cluster_.skip_idle_replication(std::min(end, clock_.next_deadline().value_or(end)));
       const std::optional<Instant> next = next_deadline();
       if (!next || *next > end) break;
       move_to(*next);
-      run_ready();
     }
     move_to(end);
-    run_ready();
   }
 
   bool can_be_copied() const override { return !clock_.next_deadline(); }
@@ -230,8 +229,11 @@ class SimulatedWorld : public World {
   void move_to(Instant time) {
     const Instant to = std::max(time, clock_.now());
     cluster_.advance_to(to);
-    network_.deliver();
+    const bool has_output = network_.deliver();
+    const std::optional<Instant> timer = clock_.next_deadline();
     clock_.advance_to(to);
+    // Most messages travel between brokers, and a poll costs a system call.
+    if (has_output || (timer && *timer <= to)) run_ready();
   }
 
   // Coroutines that still wait refer to all of these: the context is destroyed first.

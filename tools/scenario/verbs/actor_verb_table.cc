@@ -3,8 +3,10 @@
 #include "tools/scenario/verbs/verbs.h"
 
 #include <array>
+#include <vector>
 
 #include "tools/scenario/verbs/reader_mistakes.h"
+#include "tools/scenario/verbs/request_arguments.h"
 
 namespace fencepost::scenario {
 
@@ -12,34 +14,51 @@ namespace {
 
 using protocol::ApiKey;
 using enum ArgumentType;
+using request_arguments::timeout;
+using request_arguments::version;
 
 constexpr std::string_view isolation_levels = "read_uncommitted|read_committed";
 constexpr std::string_view results = "commit|abort";
 
-constexpr ArgumentSpec version{"version", int16, "the API version to use"};
-constexpr ArgumentSpec transactional_id{"transactional_id", nullable_text,
-                                        "instead of the one of init_producer_id"};
-constexpr ArgumentSpec producer_id{"producer_id", int64, "instead of the remembered one"};
-constexpr ArgumentSpec producer_epoch{"producer_epoch", int16, "instead of the remembered one"};
-constexpr ArgumentSpec group{"group", text, "the group id; remembered"};
-constexpr ArgumentSpec member_id{"member_id", text, "instead of the remembered one"};
-constexpr ArgumentSpec generation{"generation", int32, "instead of the remembered one"};
-constexpr ArgumentSpec instance_id{"group_instance_id", nullable_text, "of a static member"};
-constexpr ArgumentSpec session_timeout{"session_timeout", duration, "default 45s"};
-constexpr ArgumentSpec rebalance_timeout{"rebalance_timeout", duration, "default 60s"};
-constexpr ArgumentSpec assignor{"assignor", choice, "default range", false,
-                                "range|cooperative_sticky"};
+constexpr auto transactional_id =
+    ArgumentSpec{"transactional_id", nullable_text, "the transactional id"}.by_default(
+        "remembered");
+constexpr auto producer_id =
+    ArgumentSpec{"producer_id", int64, "the producer id to send"}.by_default("remembered");
+constexpr auto producer_epoch =
+    ArgumentSpec{"producer_epoch", int16, "the producer epoch to send"}.by_default("remembered");
+constexpr auto group = ArgumentSpec{"group", text, "the group id"}.by_default("remembered");
+constexpr auto member_id =
+    ArgumentSpec{"member_id", text, "the member id to send"}.by_default("remembered");
+constexpr auto generation =
+    ArgumentSpec{"generation", int32, "the generation to send"}.by_default("remembered");
+constexpr auto instance_id =
+    ArgumentSpec{"group_instance_id", nullable_text, "of a static member"}.by_default("remembered");
+constexpr auto session_timeout =
+    ArgumentSpec{"session_timeout", duration, "the group session timeout"}.by_default("45s");
+constexpr auto rebalance_timeout =
+    ArgumentSpec{"rebalance_timeout", duration, "how long a rebalance waits for this member"}
+        .by_default("60s");
+constexpr auto assignor =
+    ArgumentSpec{"assignor", choice, "the partition assignor", false, "range|cooperative_sticky"}
+        .by_default("range");
 constexpr ArgumentSpec owned{"owned", partitions,
                              "what it says that it owns, for cooperative_sticky"};
-constexpr ArgumentSpec isolation{"isolation", choice, "what is visible", false, isolation_levels};
-constexpr ArgumentSpec acks{"acks", int16, "-1, 0 or 1; default -1"};
-constexpr ArgumentSpec timeout{"timeout", duration, "how long to wait for an answer; default 30s"};
+constexpr auto isolation =
+    ArgumentSpec{"isolation", choice, "what is visible", false, isolation_levels}.by_default(
+        "read_uncommitted");
+constexpr auto acks = ArgumentSpec{"acks", int16, "-1, 0 or 1"}.by_default("-1");
 
 constexpr std::array init_producer_id_arguments{
     ArgumentSpec{"transactional_id", nullable_text, "null: idempotent only", true},
-    ArgumentSpec{"transaction_timeout", duration, "default 60s"},
-    ArgumentSpec{"producer_id", int64, "to keep (KIP-360); default -1"},
-    ArgumentSpec{"producer_epoch", int16, "to keep (KIP-360); default -1"},
+    ArgumentSpec{"transaction_timeout", duration, "after which the coordinator aborts"}.by_default(
+        "60s"),
+    ArgumentSpec{"producer_id", int64, "to keep (KIP-360)"}.by_default("-1"),
+    ArgumentSpec{"producer_epoch", int16, "to keep (KIP-360)"}.by_default("-1"),
+    ArgumentSpec{"enable_2pc", boolean, "transactions never time out (KIP-939)"}.by_default(
+        "false"),
+    ArgumentSpec{"keep_prepared_txn", boolean, "do not abort the open transaction (KIP-939)"}
+        .by_default("false"),
     timeout,
     version};
 constexpr std::array add_partitions_to_txn_arguments{
@@ -51,16 +70,18 @@ constexpr std::array add_partitions_to_txn_arguments{
     version};
 constexpr std::array produce_arguments{
     ArgumentSpec{"to", partition, "where to", true},
-    ArgumentSpec{"key", nullable_text, "of a single record"},
+    ArgumentSpec{"key", nullable_text, "of a single record"}.by_default("null"),
     ArgumentSpec{"value", nullable_text, "of a single record; null is a tombstone"},
     ArgumentSpec{
         "records", records,
         "several records in one batch, instead of key and value; a key without = is a tombstone"},
     ArgumentSpec{"add_partitions", boolean,
-                 "false: do not send AddPartitionsToTxn first where the version needs it"},
-    ArgumentSpec{"transactional", boolean, "default: whether the actor has a transactional id"},
-    ArgumentSpec{"base_sequence", int32, "instead of the next one"},
-    ArgumentSpec{"age", duration, "how old its records say that they are; default 0s"},
+                 "false: do not send AddPartitionsToTxn first where the version needs it"}
+        .by_default("true"),
+    ArgumentSpec{"transactional", boolean, "sets the transactional flag of the batch"}.by_default(
+        "whether the actor has a transactional id"),
+    ArgumentSpec{"base_sequence", int32, "of the first record"}.by_default("the next one"),
+    ArgumentSpec{"age", duration, "how old its records say that they are"}.by_default("0s"),
     acks,
     transactional_id,
     producer_id,
@@ -76,9 +97,10 @@ constexpr std::array txn_offset_commit_arguments{
     member_id,
     instance_id,
     ArgumentSpec{"add_offsets", boolean,
-                 "false: do not send AddOffsetsToTxn first where the version needs it"},
-    ArgumentSpec{"fence", boolean,
-                 "true: our client refuses an unknown generation; default: the variant's fence"},
+                 "false: do not send AddOffsetsToTxn first where the version needs it"}
+        .by_default("true"),
+    ArgumentSpec{"fence", boolean, "true: our client refuses an unknown generation"}.by_default(
+        "the variant's fence"),
     transactional_id,
     producer_id,
     producer_epoch,
@@ -92,20 +114,20 @@ constexpr std::array end_txn_arguments{ArgumentSpec{"result", choice, "how it en
                                        version};
 constexpr std::array find_coordinator_arguments{
     ArgumentSpec{"key", text, "a transactional id or a group id", true},
-    ArgumentSpec{"type", choice, "what the key is; default transaction", false,
-                 "transaction|group"},
+    ArgumentSpec{"type", choice, "what the key is", false, "transaction|group"}.by_default(
+        "transaction"),
     timeout, version};
 constexpr std::array join_group_arguments{
     group,
-    ArgumentSpec{"topics", topics, "what it subscribes to"},
+    ArgumentSpec{"topics", topics, "what it subscribes to"}.by_default("remembered"),
     session_timeout,
     rebalance_timeout,
     assignor,
     owned,
-    ArgumentSpec{"generation", int32, "in which it owned that; default the remembered one"},
+    ArgumentSpec{"generation", int32, "in which it owned that"}.by_default("the remembered one"),
     member_id,
     instance_id,
-    timeout,
+    timeout.by_default("a little more than rebalance_timeout"),
     version};
 constexpr std::array member_arguments{group, generation, member_id, instance_id, timeout, version};
 constexpr std::array offset_commit_arguments{
@@ -118,7 +140,8 @@ constexpr std::array offset_commit_arguments{
     version};
 constexpr std::array offset_fetch_arguments{
     ArgumentSpec{"partitions", partitions, "whose offsets", true}, group,
-    ArgumentSpec{"require_stable", boolean, "refuse while a transaction is pending; default true"},
+    ArgumentSpec{"require_stable", boolean, "refuse while a transaction is pending"}.by_default(
+        "true"),
     timeout, version};
 constexpr std::array offset_delete_arguments{
     ArgumentSpec{"partitions", partitions, "whose offsets", true}, group, timeout, version};
@@ -126,16 +149,18 @@ constexpr std::array describe_groups_arguments{ArgumentSpec{"group", text, "whic
                                                timeout, version};
 constexpr std::array list_offsets_arguments{
     ArgumentSpec{"of", partition, "the partition", true},
-    ArgumentSpec{"at", choice, "default latest", false, "earliest|latest"}, isolation, timeout,
+    ArgumentSpec{"at", choice, "which end of the log", false, "earliest|latest"}.by_default(
+        "latest"),
+    isolation, timeout, version};
+constexpr auto fetch_bytes =
+    ArgumentSpec{"fetch_bytes", int32, "of one Fetch; 1: a batch at a time"}.by_default("1 MiB");
+constexpr std::array fetch_arguments{
+    ArgumentSpec{"from", partition, "the partition", true},
+    ArgumentSpec{"offset", int64, "the first offset to read"}.by_default("0"),
+    isolation,
+    fetch_bytes,
+    timeout,
     version};
-constexpr ArgumentSpec fetch_bytes{"fetch_bytes", int32,
-                                   "of one Fetch; 1: a batch at a time; default 1 MiB"};
-constexpr std::array fetch_arguments{ArgumentSpec{"from", partition, "the partition", true},
-                                     ArgumentSpec{"offset", int64, "default 0"},
-                                     isolation,
-                                     fetch_bytes,
-                                     timeout,
-                                     version};
 constexpr std::array describe_transactions_arguments{
     ArgumentSpec{"transactional_id", text, "which one", true}, timeout, version};
 constexpr std::array describe_producers_arguments{
@@ -143,21 +168,23 @@ constexpr std::array describe_producers_arguments{
 constexpr std::array write_txn_markers_arguments{
     ArgumentSpec{"to", partitions, "where to", true},
     ArgumentSpec{"result", choice, "which marker", true, results},
-    ArgumentSpec{"coordinator_epoch", int32, "default 0"},
-    ArgumentSpec{"transaction_version", int8, "0 or 2 (version 2 of the API); default 0"},
+    ArgumentSpec{"coordinator_epoch", int32, "written into the marker"}.by_default("0"),
+    ArgumentSpec{"transaction_version", int8, "0 or 2 (version 2 of the API)"}.by_default("0"),
     producer_id,
     producer_epoch,
     timeout,
     version};
 constexpr std::array create_topics_arguments{
     ArgumentSpec{"name", text, "the topic", true},
-    ArgumentSpec{"partitions", int32, "how many; default 1"},
-    ArgumentSpec{"replication_factor", int16, "default 1"}, timeout, version};
+    ArgumentSpec{"partitions", int32, "how many"}.by_default("1"),
+    ArgumentSpec{"replication_factor", int16, "replicas of each partition"}.by_default("1"),
+    timeout, version};
 constexpr std::array delete_records_arguments{
     ArgumentSpec{"of", partition, "the partition", true},
     ArgumentSpec{"before", int64, "the first offset that stays", true}, timeout, version};
 constexpr std::array metadata_arguments{
-    ArgumentSpec{"topics", topics, "default all that the scenario declares"}, timeout, version};
+    ArgumentSpec{"topics", topics, "which topics"}.by_default("all that the scenario declares"),
+    timeout, version};
 constexpr std::array api_versions_arguments{timeout, version};
 
 constexpr std::array join_arguments{
@@ -168,37 +195,43 @@ constexpr std::array join_arguments{
     assignor,
     owned,
     instance_id,
-    ArgumentSpec{"protocol", choice, "default classic", false, "classic|consumer"}};
+    ArgumentSpec{"protocol", choice, "the rebalance protocol", false, "classic|consumer"}
+        .by_default("classic")};
 constexpr std::array read_arguments{
     ArgumentSpec{"from", partition, "the partition", true},
-    ArgumentSpec{"isolation", choice, "default read_committed", false, isolation_levels},
-    ArgumentSpec{"start", int64, "where it begins; default the first offset"},
+    ArgumentSpec{"isolation", choice, "what is visible", false, isolation_levels}.by_default(
+        "read_committed"),
+    ArgumentSpec{"start", int64, "where it begins"}.by_default("the first offset"),
     ArgumentSpec{"store", records, "what it has already, as from a checkpoint"},
     ArgumentSpec{"mistake", choice, "how it gets answers wrong", false, reader_mistake_choices},
     fetch_bytes};
 constexpr std::array recover_arguments{
     ArgumentSpec{"from", partition, "the snapshot partition", true},
-    ArgumentSpec{"bound", choice, "where the read may stop; default high_watermark", false,
-                 "high_watermark|last_stable_offset"},
-    ArgumentSpec{"stall_timeout", duration, "without progress; default 3m"}};
+    ArgumentSpec{"bound", choice, "where the read may stop", false,
+                 "high_watermark|last_stable_offset"}
+        .by_default("high_watermark"),
+    ArgumentSpec{"stall_timeout", duration, "without progress"}.by_default("3m")};
 constexpr std::array watermarks_arguments{ArgumentSpec{"of", partition, "the partition", true}};
 
 constexpr ArgumentSpec input{"from", partition, "the input partition", true};
 constexpr ArgumentSpec output{"to", partition, "the output partition", true};
-constexpr ArgumentSpec max_records{"max_records", int32,
-                                   "the most records to consume; default 500"};
-constexpr ArgumentSpec stable_offset{
-    "require_stable", boolean, "wait while a transaction has an offset pending; default true"};
-constexpr ArgumentSpec append{"append", text, "added to the end of each value; default nothing"};
+constexpr auto max_records =
+    ArgumentSpec{"max_records", int32, "the most records to consume"}.by_default("500");
+constexpr auto stable_offset =
+    ArgumentSpec{"require_stable", boolean, "wait while a transaction has an offset pending"}
+        .by_default("true");
+constexpr auto append =
+    ArgumentSpec{"append", text, "added to the end of each value"}.by_default("nothing");
 constexpr std::array consume_arguments{
     input,
     group,
     max_records,
     stable_offset,
     isolation.by_default("read_committed"),
-    ArgumentSpec{"start", int64,
-                 "the first offset to read; default the committed offset, or the earliest"},
-    ArgumentSpec{"stall_timeout", duration, "how long to wait for a stable offset; default 3m"}};
+    ArgumentSpec{"start", int64, "the first offset to read"}.by_default(
+        "the committed offset, or the earliest"),
+    ArgumentSpec{"stall_timeout", duration, "how long to wait for a stable offset"}.by_default(
+        "3m")};
 constexpr std::array transform_arguments{output, append, acks, timeout, version};
 constexpr std::array relay_arguments{
     input,
@@ -210,9 +243,10 @@ constexpr std::array relay_arguments{
     append,
     generation,
     member_id,
-    ArgumentSpec{"version", int16,
-                 "of TxnOffsetCommit, where 2 sends no generation; default the newest"},
-    ArgumentSpec{"result", choice, "how the transaction ends; default commit", false, results}};
+    ArgumentSpec{"version", int16, "of TxnOffsetCommit, where 2 sends no generation"}.by_default(
+        "the newest"),
+    ArgumentSpec{"result", choice, "how the transaction ends", false, results}.by_default(
+        "commit")};
 
 constexpr std::array producer_returns{
     ReturnSpec{"producer_id", Shape::number, "what it was given"},
@@ -265,19 +299,28 @@ constexpr std::array start_arguments{
     group,
     ArgumentSpec{"input", text, "the input topic; its values are whole numbers", true},
     ArgumentSpec{"snapshots", text, "the compacted topic for the sums", true},
-    ArgumentSpec{"protocol", choice, "default eager", false, "eager|cooperative|consumer"},
-    ArgumentSpec{"session_timeout", duration, "default 6s"},
-    ArgumentSpec{"fence", choice, "default generation", false, "generation|none"}};
+    ArgumentSpec{"protocol", choice, "the rebalance protocol", false, "eager|cooperative|consumer"}
+        .by_default("eager"),
+    ArgumentSpec{"session_timeout", duration, "the group session timeout"}.by_default("6s"),
+    ArgumentSpec{"fence", choice, "what its commits carry", false, "generation|none"}.by_default(
+        "generation")};
 constexpr std::array pause_arguments{
-    ArgumentSpec{"before", choice, "pause just before the next request of this API; default: now",
-                 false, "InitProducerId|TxnOffsetCommit|Produce|EndTxn|Fetch"}};
+    ArgumentSpec{"before", choice, "pause just before the next request of this API", false,
+                 "InitProducerId|TxnOffsetCommit|Produce|EndTxn|Fetch"}
+        .by_default("now")};
 constexpr std::array state_arguments{
-    ArgumentSpec{"timeout", duration, "how long to wait; default 2m"}};
+    ArgumentSpec{"timeout", duration, "how long to wait"}.by_default("2m")};
 constexpr ReturnSpec fenced{"fenced_commits", Shape::number, "how many of its commits were fenced"};
 constexpr std::array state_returns{
     ReturnSpec{"state", Shape::map, "SUM@NEXT_OFFSET of each key, in its memory"},
     ReturnSpec{"partitions", Shape::list, "the partitions that it believes it owns"}, fenced};
 constexpr std::array stop_returns{fenced};
+
+constexpr VerbSpec of_client(std::string_view name, std::string_view meaning,
+                             std::string_view shorthand, std::span<const ArgumentSpec> arguments,
+                             std::span<const ReturnSpec> returns, Needs needs = Needs::nothing) {
+  return {name, VerbKind::composite, {}, meaning, shorthand, arguments, returns, needs};
+}
 
 constexpr VerbSpec of_processor(std::string_view name, std::string_view meaning,
                                 std::span<const ArgumentSpec> arguments = {},
@@ -320,7 +363,8 @@ constexpr std::array all_verbs{
     VerbSpec{"find_coordinator", VerbKind::wire, ApiKey::find_coordinator,
              "asks which broker coordinates", "key", find_coordinator_arguments,
              coordinator_returns},
-    VerbSpec{"join_group", VerbKind::wire, ApiKey::join_group, "one JoinGroup request", "",
+    VerbSpec{"join_group", VerbKind::wire, ApiKey::join_group,
+             "one JoinGroup request; MEMBER_ID_REQUIRED is retried like a retriable error", "",
              join_group_arguments, join_group_returns, Needs::group},
     VerbSpec{"sync_group", VerbKind::wire, ApiKey::sync_group,
              "one SyncGroup request; the leader assigns", "", member_arguments, assignment_returns,
@@ -395,53 +439,22 @@ constexpr std::array all_verbs{
     VerbSpec{"api_versions", VerbKind::wire, ApiKey::api_versions, "asks what a broker offers", "",
              api_versions_arguments, api_versions_returns},
 
-    VerbSpec{"join",
-             VerbKind::composite,
-             {},
-             "JoinGroup and SyncGroup until it has an assignment",
-             "",
-             join_arguments,
-             join_returns},
-    VerbSpec{"read",
-             VerbKind::composite,
-             {},
-             "all records that an isolation level shows",
-             "from",
-             read_arguments,
-             read_returns},
-    VerbSpec{"recover",
-             VerbKind::composite,
-             {},
-             "reads a snapshot partition read_committed up to a bound",
-             "from",
-             recover_arguments,
-             recover_returns},
-    VerbSpec{"watermarks",
-             VerbKind::composite,
-             {},
-             "ListOffsets under both isolation levels",
-             "of",
-             watermarks_arguments,
-             watermarks_returns},
+    of_client("join", "JoinGroup and SyncGroup until it has an assignment", "", join_arguments,
+              join_returns),
+    of_client("read", "all records that an isolation level shows", "from", read_arguments,
+              read_returns),
+    of_client("recover", "reads a snapshot partition read_committed up to a bound", "from",
+              recover_arguments, recover_returns),
+    of_client("watermarks", "ListOffsets under both isolation levels", "of", watermarks_arguments,
+              watermarks_returns),
 
-    VerbSpec{"consume",
-             VerbKind::composite,
-             {},
-             "reads from the group's committed offset and remembers the records",
-             "from",
-             consume_arguments,
-             read_returns},
+    of_client("consume", "reads from the group's committed offset and remembers the records",
+              "from", consume_arguments, read_returns),
     VerbSpec{"transform", VerbKind::wire, ApiKey::produce,
              "writes the consumed records as one batch", "to", transform_arguments,
              produce_returns},
-    VerbSpec{"relay",
-             VerbKind::composite,
-             {},
-             "four steps: consume, transform, txn_offset_commit and end_txn",
-             "",
-             relay_arguments,
-             producer_returns,
-             Needs::producer},
+    of_client("relay", "four steps: consume, transform, txn_offset_commit and end_txn", "",
+              relay_arguments, producer_returns, Needs::producer),
 
     VerbSpec{"crash",
              VerbKind::actor,
@@ -464,7 +477,12 @@ constexpr std::array all_verbs{
 }  // namespace
 
 std::span<const VerbSpec> actor_verbs() {
-  return all_verbs;
+  static const std::vector<VerbSpec> verbs = [] {
+    std::vector<VerbSpec> joined(all_verbs.begin(), all_verbs.end());
+    joined.insert(joined.end(), operator_verbs().begin(), operator_verbs().end());
+    return joined;
+  }();
+  return verbs;
 }
 
 }  // namespace fencepost::scenario

@@ -22,6 +22,7 @@ using Call = std::function<client::Task<Response>(client::CallOptions)>;
 // captures of a lambda that is a temporary of a co_await expression as if they were plain bytes.
 template <class Response>
 asio::awaitable<std::optional<Response>> attempt(StepRun& run, const Call<Response>& call) {
+  using client::first_error;
   constexpr Duration time_max = std::chrono::minutes(1);
   constexpr Duration backoff_max = std::chrono::seconds(1);
   client::Clock& clock = run.world->clock();
@@ -30,8 +31,7 @@ asio::awaitable<std::optional<Response>> attempt(StepRun& run, const Call<Respon
   Duration backoff = milliseconds(100);
   while (true) {
     Result<Response> result = co_await call(options);
-    const protocol::ErrorCode code =
-        result ? client::first_error(*result) : protocol::ErrorCode::none;
+    const protocol::ErrorCode code = result ? first_error(*result) : protocol::ErrorCode::none;
     const bool is_final = result ? run.is_final(code) : run.is_final(result.error());
     if (is_final || clock.now() + backoff > deadline) {
       run.answer = result ? answer_of(code) : answer_of(result.error());

@@ -87,7 +87,10 @@ asio::awaitable<void> join_group(StepRun& run) {
     owned.push_back(run.naming->real(it));
   member.set_owned(std::move(owned));
   const Call<JoinGroupResponse> call = [&run, &member](CallOptions options) {
-    return member.join_group(member_overrides(run, options));
+    MemberOverrides overrides = member_overrides(run, options);
+    overrides.resends_with_member_id =
+        run.step->verb->kind != VerbKind::wire || run.may_ask_again("MEMBER_ID_REQUIRED");
+    return member.join_group(std::move(overrides));
   };
   const auto response = co_await attempt<JoinGroupResponse>(run, call);
   if (run.answer.outcome != "NONE") co_return;

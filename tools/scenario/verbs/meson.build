@@ -7,4 +7,6 @@ scenario_sources += files(
   'read_verbs.cc',
   'reader_mistakes.cc',
   'processor_verbs.cc',
+  'operator_verbs.cc',
+  'operator_responses.cc',
 )

@@ -68,7 +68,10 @@ asio::awaitable<void> init_producer_id(StepRun& run) {
   run.actor->added_partitions.clear();
   run.actor->added_groups.clear();
   const Call<InitProducerIdResponse> call = [&run, &session, timeout](CallOptions options) {
-    return session.init_producer_id(timeout, overrides_of(run, options));
+    const client::TwoPhaseCommit two_phase{
+        run.arguments().boolean("enable_2pc").value_or(false),
+        run.arguments().boolean("keep_prepared_txn").value_or(false)};
+    return session.init_producer_id(timeout, overrides_of(run, options), two_phase);
   };
   const auto response = co_await attempt<InitProducerIdResponse>(run, call);
   if (!response) co_return;

@@ -17,12 +17,17 @@ constexpr std::array note_arguments{ArgumentSpec{"text", text, "printed as it is
 // ---- rules for messages; each takes the requests that all its arguments fit
 
 constexpr ArgumentSpec rule_api{"api", text, "Kafka's name: WriteTxnMarkers", true};
-constexpr ArgumentSpec rule_topic{"topic", text, "only requests that name this topic"};
-constexpr ArgumentSpec rule_id{"transactional_id", text, "only requests that name this one"};
-constexpr ArgumentSpec rule_actor{"actor", text, "only requests of this actor"};
-constexpr ArgumentSpec rule_broker{"broker", int32, "only requests to this broker"};
-constexpr ArgumentSpec rule_from{"from_broker", int32, "only requests of this broker"};
-constexpr ArgumentSpec rule_count{"count", int32, "how many; default 1"};
+constexpr auto rule_topic =
+    ArgumentSpec{"topic", text, "only requests that name this topic"}.by_default("any");
+constexpr auto rule_id =
+    ArgumentSpec{"transactional_id", text, "only requests that name this one"}.by_default("any");
+constexpr auto rule_actor =
+    ArgumentSpec{"actor", text, "only requests of this actor"}.by_default("any");
+constexpr auto rule_broker =
+    ArgumentSpec{"broker", int32, "only requests to this broker"}.by_default("any");
+constexpr auto rule_from =
+    ArgumentSpec{"from_broker", int32, "only requests of this broker"}.by_default("any");
+constexpr auto rule_count = ArgumentSpec{"count", int32, "how many"}.by_default("1");
 
 constexpr std::array hold_arguments{
     rule_api,
@@ -32,8 +37,9 @@ constexpr std::array hold_arguments{
     rule_actor,
     rule_broker,
     rule_from,
-    ArgumentSpec{"reply", boolean, "true: hold the answer instead of the request"},
-    ArgumentSpec{"count", int32, "how many; default 1, -1: all until released"}};
+    ArgumentSpec{"reply", boolean, "true: hold the answer instead of the request"}.by_default(
+        "false"),
+    ArgumentSpec{"count", int32, "how many, or -1 for all until released"}.by_default("1")};
 constexpr std::array rule_arguments{rule_api,    rule_topic, rule_id,   rule_actor,
                                     rule_broker, rule_from,  rule_count};
 constexpr std::array error_arguments{rule_api,   ArgumentSpec{"error", text, "Kafka's name", true},
@@ -50,17 +56,19 @@ constexpr std::array delay_arguments{
 
 constexpr std::string_view unsynced_choices = "kept|lost";
 constexpr ArgumentSpec broker{"broker", int32, "its id", true};
-constexpr ArgumentSpec unsynced{"unsynced", choice,
-                                "what was not synced to disk; default kept: the process dies, not "
-                                "the machine",
-                                false, unsynced_choices};
+constexpr auto unsynced =
+    ArgumentSpec{"unsynced", choice,
+                 "unsynced data: kept if the process dies, lost with the machine", false,
+                 unsynced_choices}
+        .by_default("kept");
 constexpr std::array broker_arguments{broker};
 constexpr std::array crash_arguments{broker, unsynced};
 constexpr std::array crash_at_arguments{
     ArgumentSpec{"point", text, "the cut point: after_prepare_commit", true},
-    ArgumentSpec{"of", text, "the transactional id; of markers and offsets the partition"},
-    ArgumentSpec{"broker", int32, "only on this broker"},
-    ArgumentSpec{"skip", int32, "how many such moments pass before; default 0"}, unsynced};
+    ArgumentSpec{"of", text, "the transactional id; of markers and offsets the partition"}
+        .by_default("any"),
+    ArgumentSpec{"broker", int32, "only on this broker"}.by_default("any"),
+    ArgumentSpec{"skip", int32, "how many such moments pass before"}.by_default("0"), unsynced};
 constexpr std::array link_arguments{ArgumentSpec{"between", parties, "one side", true},
                                     ArgumentSpec{"and", parties, "the other side", true}};
 constexpr std::array heal_arguments{
@@ -71,12 +79,14 @@ constexpr std::array slow_arguments{ArgumentSpec{"between", parties, "one side",
                                     ArgumentSpec{"latency", duration, "one way", true}};
 constexpr std::array elect_arguments{
     ArgumentSpec{"partition", partition, "whose leader", true},
-    ArgumentSpec{"broker", int32, "which replica; default the first that may"},
-    ArgumentSpec{"kind", choice, "default clean", false, "preferred|clean|unclean"}};
+    ArgumentSpec{"broker", int32, "which replica"}.by_default("the first that may"),
+    ArgumentSpec{"kind", choice, "the election type", false, "preferred|clean|unclean"}.by_default(
+        "clean")};
 constexpr std::array move_arguments{
     ArgumentSpec{"of", text, "a transactional id or a group id", true},
     ArgumentSpec{"broker", int32, "where to", true},
-    ArgumentSpec{"type", choice, "what `of` is; default transaction", false, "transaction|group"}};
+    ArgumentSpec{"type", choice, "what `of` is", false, "transaction|group"}.by_default(
+        "transaction")};
 constexpr std::array truncate_arguments{
     ArgumentSpec{"partition", partition, "of which", true},
     ArgumentSpec{"broker", int32, "whose replica; the broker is down", true},
