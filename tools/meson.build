@@ -67,7 +67,9 @@ tables_dependencies = [client, dependency('nlohmann_json')]
 tables = declare_dependency(dependencies: tables_dependencies,
   link_with: static_library('tables', 'commands/table.cc', 'txn/tables.cc', dependencies: tables_dependencies))
 
-tools_sources = files(
+tools_sources = []
+subdir('serve')
+tools_sources += files(
   'commands/api.cc',
   'commands/decode.cc',
   'commands/encode.cc',

@@ -99,6 +99,24 @@ Result<JaasEntry> parse_jaas_entry(JaasScanner& scanner) {
   return entry;
 }
 
+// Passes each entry with its section's name to `take`, until that returns false.
+template <class Take>
+Result<void> read_jaas_sections(std::string_view text, Take take) {
+  JaasScanner scanner(text);
+  while (!scanner.is_at_end()) {
+    const Result<std::string> section = scanner.word(" \t\r\n{");
+    if (!section) return section.error();
+    if (!scanner.take('{')) return invalid_argument("a section name is not followed by '{'");
+    while (!scanner.is_at_end() && !scanner.take('}')) {
+      Result<JaasEntry> entry = parse_jaas_entry(scanner);
+      if (!entry) return entry.error();
+      if (!take(*section, std::move(*entry))) return {};
+    }
+    scanner.take(';');
+  }
+  return {};
+}
+
 }  // namespace
 
 std::string JaasEntry::option(const std::string& name) const {
@@ -119,18 +137,23 @@ Result<JaasEntry> parse_jaas(std::string_view text) {
 }
 
 Result<JaasEntry> parse_jaas_file(std::string_view text) {
-  JaasScanner scanner(text);
-  while (!scanner.is_at_end()) {
-    const Result<std::string> section = scanner.word(" \t\r\n{");
-    if (!section) return section.error();
-    if (!scanner.take('{')) return invalid_argument("a section name is not followed by '{'");
-    while (!scanner.is_at_end() && !scanner.take('}')) {
-      Result<JaasEntry> entry = parse_jaas_entry(scanner);
-      if (!entry || *section == "KafkaClient") return entry;
-    }
-    scanner.take(';');
-  }
-  return invalid_argument("there is no KafkaClient section");
+  Result<JaasEntry> found = invalid_argument("there is no KafkaClient section");
+  const Result<void> read = read_jaas_sections(text, [&](std::string_view section, JaasEntry it) {
+    if (section == "KafkaClient") found = std::move(it);
+    return !found.ok();
+  });
+  if (!read) return read.error();
+  return found;
+}
+
+Result<std::vector<JaasEntry>> parse_jaas_server_file(std::string_view text) {
+  std::vector<JaasEntry> entries;
+  const Result<void> read = read_jaas_sections(text, [&](std::string_view section, JaasEntry it) {
+    if (section.ends_with("KafkaServer")) entries.push_back(std::move(it));
+    return true;
+  });
+  if (!read) return read.error();
+  return entries;
 }
 
 }  // namespace fencepost::client

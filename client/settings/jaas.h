@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "protocol/base/result.h"
 
@@ -22,5 +23,7 @@ struct JaasEntry {
 Result<JaasEntry> parse_jaas(std::string_view text);
 // Parses the first entry in the KafkaClient section of a JAAS file.
 Result<JaasEntry> parse_jaas_file(std::string_view text);
+// Parses all entries in its KafkaServer and LISTENER.KafkaServer sections.
+Result<std::vector<JaasEntry>> parse_jaas_server_file(std::string_view text);
 
 }  // namespace fencepost::client

@@ -4,8 +4,10 @@
 #include <optional>
 #include <vector>
 
+#include "minibroker/server/addresses.h"
 #include "minibroker/server/control/api.h"
 #include "minibroker/server/control/checks.h"
+#include "minibroker/server/control/expiry.h"
 
 namespace fencepost::minibroker::server {
 
@@ -26,8 +28,15 @@ Error unknown_rule(std::uint64_t id) {
 
 }  // namespace
 
+ClusterControl::ClusterControl(Server& server) : server_(server) {
+  // If this call fails, later ones report the same error.
+  (void)server_.call([](ControlledCluster& it) { it.start_history(); });
+}
+
 Result<std::uint64_t> ClusterControl::add_fault(const sim::FaultRule& rule) {
   if (const Result<void> checked = check_fault_rule(rule); !checked) return checked.error();
+  if (const Result<void> known = check_rule_listener(rule, server_.listeners()); !known)
+    return known.error();
   return result_on_loop<std::uint64_t>(
       server_, [&](ControlledCluster& it) -> Result<std::uint64_t> {
         const std::vector<int> ids = it.cluster().broker_ids();
@@ -75,6 +84,47 @@ Result<void> ClusterControl::restart(int broker_id) {
 
 Result<void> ClusterControl::reset() {
   return with_cluster([](Cluster& cluster, Instant time) { cluster.end_faults(time); });
+}
+
+Result<void> ClusterControl::reset_with_data() {
+  return result_on_loop<void>(server_, [](ControlledCluster& it) { return it.clear_data(); });
+}
+
+Result<void> ClusterControl::expire_transaction(const std::string& transactional_id) {
+  return result_on_loop<void>(
+      server_, [&](ControlledCluster& it) { return expire_transaction_now(it, transactional_id); });
+}
+
+Result<std::vector<std::string>> ClusterControl::expire_members(
+    const std::string& group_id, const std::optional<std::string>& member_id) {
+  return result_on_loop<std::vector<std::string>>(
+      server_, [&](ControlledCluster& it) { return expire_members_now(it, group_id, member_id); });
+}
+
+Result<std::vector<sim::HistoryEntry>> ClusterControl::history(std::int64_t after) {
+  using Entries = std::vector<sim::HistoryEntry>;
+  return result_on_loop<Entries>(server_, [&](ControlledCluster& it) -> Result<Entries> {
+    const sim::History* kept = it.cluster().history();
+    if (kept == nullptr) return invalid_argument("the history is turned off");
+    return Entries(kept->after(after), kept->entries().end());
+  });
+}
+
+Result<std::vector<sim::RecordedRequest>> ClusterControl::requests(
+    std::optional<protocol::ApiKey> api_key) {
+  Result<std::vector<sim::HistoryEntry>> entries = history();
+  if (!entries) return entries.error();
+  std::vector<sim::RecordedRequest> found;
+  for (sim::HistoryEntry& entry : *entries) {
+    auto* sent = std::get_if<sim::RecordedRequest>(&entry.content);
+    if (sent != nullptr && (!api_key || sent->request.api_key == *api_key))
+      found.push_back(std::move(*sent));
+  }
+  return found;
+}
+
+std::string ClusterControl::bootstrap_servers(const std::string& listener) const {
+  return server::bootstrap_servers(server_.listeners(), listener);
 }
 
 Result<Instant> ClusterControl::now() {

@@ -3,10 +3,13 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "minibroker/cluster.h"
 #include "minibroker/server/server.h"
+#include "minibroker/sim/history.h"
 #include "protocol/base/result.h"
 
 namespace fencepost::minibroker::server {
@@ -16,8 +19,9 @@ namespace fencepost::minibroker::server {
 // has changed after an error.
 class ClusterControl {
  public:
-  // The server must outlive this object and must not be moved meanwhile.
-  explicit ClusterControl(Server& server) : server_(server) {}
+  // The server must outlive this object and must not be moved meanwhile. Starts the request
+  // history.
+  explicit ClusterControl(Server& server);
 
   // Adds a rule and returns its id. The first rule that matches a request applies.
   Result<std::uint64_t> add_fault(const sim::FaultRule& rule);
@@ -32,6 +36,22 @@ class ClusterControl {
   Result<void> restart(int broker_id);
   // Ends all faults, as Cluster::end_faults() does.
   Result<void> reset();
+  // Also closes all connections and deletes all data, on disk too. Errors: io, which ends the
+  // server.
+  Result<void> reset_with_data();
+
+  // Aborts an ongoing transaction and bumps its epoch, as its timeout would.
+  Result<void> expire_transaction(const std::string& transactional_id);
+  // Removes one member, or all, as their session timeout would. Returns their ids.
+  Result<std::vector<std::string>> expire_members(const std::string& group_id,
+                                                  const std::optional<std::string>& member_id = {});
+
+  // The retained entries with an id above `after`.
+  Result<std::vector<sim::HistoryEntry>> history(std::int64_t after = 0);
+  // The retained requests, of one API or of all.
+  Result<std::vector<sim::RecordedRequest>> requests(std::optional<protocol::ApiKey> api_key = {});
+  // The value for a client's bootstrap.servers; see addresses.h.
+  std::string bootstrap_servers(const std::string& listener = {}) const;
 
   Result<Instant> now();
   // Advances the clock and fires the timers that are due. Needs ServerSettings::has_manual_clock.

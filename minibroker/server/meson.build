@@ -3,11 +3,15 @@ httplib = dependency('cpp-httplib')
 # control/bounded_http.cc overrides parts of the library that later versions declare differently.
 httplib_args = httplib.version().version_compare('<0.15') ? ['-DFENCEPOST_WRAPS_HTTP_STREAM'] : []
 minibroker_server_lib = static_library('minibroker_server', files(
+    'addresses.cc',
     'connection.cc',
     'connection_limits.cc',
     'control/api.cc',
     'control/fault_routes.cc',
     'control/fields.cc',
+    'control/expiry.cc',
+    'control/history_json.cc',
+    'control/history_routes.cc',
     'control/http.cc',
     'control/state_json.cc',
     'control/state_routes.cc',

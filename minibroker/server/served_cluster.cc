@@ -40,7 +40,8 @@ Result<void> ServedCluster::clear_data() {
   empty->faults() = cluster_.faults();
   empty->faults().clear();
   std::swap(cluster_, *empty);
-  for (Listener& listener : std::exchange(listeners_, {})) advertise(std::move(listener));
+  for (const Listener& it : listeners_)
+    cluster_.set_advertised(it.broker_id, it.host, it.port, it.name);
   if (settings_.timeline) settings_.timeline->follow(cluster_);
   cluster_.advance_to(now());
   return cluster_.flush();

@@ -147,7 +147,7 @@ class Server::Loop final : public ConnectionOwner {
   std::optional<Instant> timer_due_;
   asio::steady_timer idle_timer_{context_};
   std::deque<Door> doors_;
-  std::optional<protocol::tls::Context> tls_;
+  std::map<std::string, protocol::tls::Context> tls_;  // by listener
   asio::steady_timer guest_timer_{context_};
   std::map<const Connection*, Guest> guests_;
   std::map<ConnectionId, std::shared_ptr<Connection>> connections_;
@@ -164,14 +164,13 @@ Result<void> Server::Loop::listen() {
       listeners_of(settings_, static_cast<int>(cluster_.broker_ids().size()));
   if (!listeners.ok()) return listeners.error();
   for (const ListenerSettings& listener : *listeners) {
-    if (security::uses_tls(listener.protocol) && !tls_) {
-      if (!settings_.tls)
-        return invalid_argument(std::string(to_string(listener.protocol)) +
-                                " needs a certificate and its key");
+    if (security::uses_tls(listener.protocol)) {
+      const auto& tls = listener.tls ? listener.tls : settings_.tls;
+      if (!tls) return invalid_argument(listener.name + " needs a certificate and its key");
       Result<protocol::tls::Context> context =
-          protocol::tls::Context::make(protocol::tls::Context::Side::server, *settings_.tls);
+          protocol::tls::Context::make(protocol::tls::Context::Side::server, *tls);
       if (!context.ok()) return context.error();
-      tls_ = std::move(*context);
+      tls_.emplace(listener.name, std::move(*context));
     }
     if (Result<void> listening = listen_on(listener); !listening.ok()) return listening;
   }
@@ -305,7 +304,7 @@ void Server::Loop::accepted(Door& door, tcp::socket socket) {
   const bool has_sasl = security::uses_sasl(door.protocol);
   const Connection::Options options{
       has_sasl ? std::min(unauthenticated_bytes_max_, frame_bytes_max_) : frame_bytes_max_,
-      has_sasl, has_tls ? &*tls_ : nullptr};
+      has_sasl, has_tls ? &tls_.at(door.name) : nullptr};
   auto connection = std::make_shared<Connection>(std::move(socket), options, *this);
   limits_.add(*connection, origin.address);
   if (!has_tls) {

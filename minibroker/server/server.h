@@ -27,7 +27,8 @@ struct ListenerSettings {
   std::string name = {};  // "INTERNAL"; empty: the protocol's name
   // What clients of this listener are told, unless ServerSettings overrides it.
   std::string advertised_host = {};
-  std::optional<int> advertised_port = {};  // of the first broker, the others follow
+  std::optional<int> advertised_port = {};                 // of the first broker, the others follow
+  std::optional<protocol::tls::ContextSettings> tls = {};  // instead of ServerSettings::tls
 };
 
 // "SASL_SSL://127.0.0.1:9093". Error invalid_argument names what can stand there.

@@ -85,6 +85,7 @@ void World::note(std::string text) {
 
 void World::set_advertised(int broker_id, const std::string& listener, Endpoint endpoint) {
   controller_.set_address(broker_id, listener, std::move(endpoint));
+  spread_metadata();  // the very first request may ask for it
 }
 
 std::vector<int> World::broker_ids() const {

@@ -10,7 +10,6 @@ namespace fencepost::tools {
 
 namespace {
 
-using minibroker::server::ListenerSettings;
 using protocol::tls::ClientAuth;
 
 Result<void> read_into(std::string_view option, const std::string& path, std::string& text) {
@@ -73,20 +72,16 @@ void add_security_options(CLI::App& command, SecurityOptions& options) {
   command
       .add_option("--listener", options.listeners,
                   "PROTOCOL://HOST:PORT instead of --port; PLAINTEXT, SSL, SASL_PLAINTEXT or "
-                  "SASL_SSL")
+                  "SASL_SSL, or a name that listener.security.protocol.map maps to one")
       ->allow_extra_args(false);
-  command
-      .add_option("--users", options.users_file, "File of SASL users, one name:password per line")
-      ->needs("--listener");
+  command.add_option("--users", options.users_file,
+                     "File of SASL users, one name:password per line");
   command
       .add_option("--user", options.users,
                   "SASL user as name:password; visible in process lists, unlike --users")
-      ->allow_extra_args(false)
-      ->needs("--listener");
-  command
-      .add_option("--certificate", options.certificate_file,
-                  "PEM file with the certificate chain for TLS listeners")
-      ->needs("--listener");
+      ->allow_extra_args(false);
+  command.add_option("--certificate", options.certificate_file,
+                     "PEM file with the certificate chain for TLS listeners");
   command
       .add_option("--key", options.key_file,
                   "PEM file with the private key (default: the --certificate file)")
@@ -107,11 +102,12 @@ void add_security_options(CLI::App& command, SecurityOptions& options) {
 
 Result<void> apply(const SecurityOptions& options, minibroker::ClusterSettings& cluster,
                    minibroker::server::ServerSettings& server) {
-  for (const std::string& text : options.listeners) {
-    Result<ListenerSettings> listener = minibroker::server::parse_listener(text);
-    if (!listener.ok()) return listener.error();
-    server.listeners.push_back(std::move(*listener));
-  }
+  for (const auto& [option, is_unset] :
+       {std::pair("--users", options.users_file.empty()),
+        std::pair("--user", options.users.empty()),
+        std::pair("--certificate", options.certificate_file.empty())})
+    if (!is_unset && server.listeners.empty())
+      return invalid_argument(std::string(option) + " requires --listener");
   if (Result<void> added = add_users(options, cluster.sasl); !added.ok()) return added;
   // Nobody is to foretell the nonces of a cluster that strangers can reach.
   unsigned char entropy[sizeof(cluster.sasl.entropy)];

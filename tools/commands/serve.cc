@@ -5,20 +5,26 @@
 #include <fmt/core.h>
 #include <malloc.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <array>
+#include <cerrno>
+#include <csignal>
 #include <cstdint>
 #include <cstdio>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <vector>
 
 #include "client/network/address.h"
 #include "minibroker/config/configuration.h"
 #include "minibroker/config/topic_configuration.h"
 #include "minibroker/era.h"
+#include "minibroker/server/addresses.h"
 #include "minibroker/server/server.h"
 #include "protocol/base/text.h"
 #include "tools/commands/complain.h"
@@ -27,6 +33,8 @@
 #include "tools/page/page.h"
 #include "tools/scenario/parse/settings.h"
 #include "tools/scenario/report/timeline/live_timeline.h"
+#include "tools/serve/configured_listeners.h"
+#include "tools/serve/configured_security.h"
 
 namespace fencepost::tools {
 
@@ -39,9 +47,12 @@ using minibroker::server::Server;
 using minibroker::server::ServerSettings;
 
 struct ServeOptions {
-  std::string host = "127.0.0.1";
+  std::string properties_file;
+  bool reads_environment = false;
+  std::optional<std::string> host;
   std::string advertised_host;
-  int port = 9092;
+  std::vector<std::string> advertised_listeners;
+  std::optional<int> port;
   int broker_count = 1;
   std::string as_version = "4.4";
   std::vector<std::string> features;
@@ -55,6 +66,9 @@ struct ServeOptions {
   std::string clock = "real";
   std::string data_directory;
   std::string fsync = "interval";
+  std::size_t history_mib = minibroker::server::default_history_bytes >> 20;
+  bool is_json = false;
+  bool ends_with_stdin = false;
   bool is_quiet = false;
   bool is_debug = false;
 };
@@ -81,7 +95,41 @@ Result<TopicSettings> topic_of(const std::string& text, const ClusterSettings& s
   return topic;
 }
 
-Result<ClusterSettings> cluster_settings(const ServeOptions& options) {
+Result<BrokerProperties> gather_properties(const ServeOptions& options) {
+  BrokerProperties properties;
+  if (!options.properties_file.empty())
+    if (Result<void> added = properties.add_file(options.properties_file); !added)
+      return added.error();
+  if (options.reads_environment) {
+    std::vector<std::string> variables;
+    for (char** it = environ; *it != nullptr; ++it) variables.emplace_back(*it);
+    properties.add_environment(variables);
+  }
+  for (const std::string& assignment : options.configuration)
+    if (Result<void> added = properties.add_override(assignment); !added) return added.error();
+  return properties;
+}
+
+Result<void> apply_properties(const ServeOptions& options, ClusterSettings& cluster,
+                              ServerSettings& server) {
+  Result<BrokerProperties> properties = gather_properties(options);
+  if (!properties) return properties.error();
+  auto listeners =
+      configured_listeners(*properties, {options.security.listeners, options.advertised_listeners,
+                                         options.host, options.port, options.reads_environment});
+  if (!listeners) return listeners.error();
+  server.listeners = std::move(*listeners);
+  if (Result<void> secured = apply(options.security, cluster, server); !secured) return secured;
+  if (Result<void> secured = configure_security(*properties, cluster, server); !secured)
+    return secured;
+  const Result<std::vector<std::string>> warnings = properties->configure(cluster);
+  if (!warnings) return warnings.error();
+  for (const std::string& line : *warnings) complain("fencepost serve: {}\n", line);
+  return {};
+}
+
+// Also sets the server's listeners, which come from the same properties.
+Result<ClusterSettings> cluster_settings(const ServeOptions& options, ServerSettings& server) {
   Result<minibroker::Era> era = scenario::era_named(options.as_version);
   if (!era.ok()) return era.error();
   ClusterSettings settings;
@@ -93,11 +141,7 @@ Result<ClusterSettings> cluster_settings(const ServeOptions& options) {
       return set.error();
     }
   }
-  for (const std::string& assignment : options.configuration) {
-    if (Result<void> set = minibroker::configure(settings, assignment); !set.ok()) {
-      return set.error();
-    }
-  }
+  if (Result<void> set = apply_properties(options, settings, server); !set) return set.error();
   for (const std::string& text : options.topics) {
     Result<TopicSettings> topic = topic_of(text, settings);
     if (!topic.ok()) return topic.error();
@@ -143,18 +187,12 @@ Result<void> control_at(const std::string& text, ServerSettings& settings) {
 }
 
 Result<void> set_addresses(const ServeOptions& options, ServerSettings& settings) {
-  settings.host = options.host;
-  settings.port = options.port;
+  settings.host = options.host.value_or(settings.host);
+  settings.port = options.port.value_or(settings.port);
   if (Result<void> advertised = advertise(options.advertised_host, settings); !advertised.ok())
     return advertised;
   if (options.has_page) settings.control_port = 0;
   return options.control.empty() ? Result<void>{} : control_at(options.control, settings);
-}
-
-// Kafka's keys that do nothing here are taken, and said so.
-void warn_of_idle_keys(const ClusterSettings& settings) {
-  for (const auto& [name, value] : settings.broker_config)
-    if (!minibroker::takes_effect(name)) complain("fencepost serve: {} has no effect here\n", name);
 }
 
 int report(const Error& error) {
@@ -183,6 +221,22 @@ void say_ready(const Server& server, const std::string& control_host, bool has_p
   std::fflush(stdout);
 }
 
+void print_addresses(const Server& server, std::string control_host) {
+  if (control_host == "0.0.0.0") control_host = "127.0.0.1";
+  const std::optional<int> port = server.control_port();
+  const std::string url = port ? "http://" + to_string(client::Address{control_host, *port}) : "";
+  fmt::print("{}", minibroker::server::addresses_json(server.listeners(), url));
+  std::fflush(stdout);
+}
+
+// A pipe closes however its writer ends, so even a killed test leaves no server behind.
+void terminate_after_stdin() {
+  std::array<char, 256> ignored{};
+  while (const ssize_t count = ::read(STDIN_FILENO, ignored.data(), ignored.size()))
+    if (count < 0 && errno != EINTR) break;
+  ::kill(::getpid(), SIGTERM);
+}
+
 // The pieces that logs are held in are of this size. Left alone, glibc takes them from its heap as
 // soon as the first one has been freed, and keeps a fifth more than is in use.
 constexpr int own_pages_bytes = 1 << 20;
@@ -201,17 +255,15 @@ int serve(const ServeOptions& options) {
   mallopt(M_MMAP_THRESHOLD, own_pages_bytes);
   mallopt(M_TRIM_THRESHOLD, kept_heap_bytes);
   raise_file_limit();
-  Result<ClusterSettings> cluster = cluster_settings(options);
-  if (!cluster.ok()) return report(cluster.error());
-  warn_of_idle_keys(*cluster);
   ServerSettings settings;
+  Result<ClusterSettings> cluster = cluster_settings(options, settings);
+  if (!cluster.ok()) return report(cluster.error());
   settings.ends_on_signals = true;
   settings.data_directory = options.data_directory;
   settings.fsync = fsync_named(options.fsync);
   settings.notice = [](std::string_view line) { complain("fencepost serve: {}\n", line); };
-  if (Result<void> secured = apply(options.security, *cluster, settings); !secured.ok())
-    return report(secured.error());
   if (Result<void> set = set_addresses(options, settings); !set.ok()) return report(set.error());
+  if (settings.control_port) settings.history_bytes_max = options.history_mib << 20;
   settings.control_token = options.control_token;
   if (options.has_page) settings.control_page = page::live_page();
   if (options.has_page) settings.timeline = scenario::make_live_timeline();
@@ -224,7 +276,11 @@ int serve(const ServeOptions& options) {
   const std::string control_host = settings.control_host;
   Result<Server> server = Server::listen(std::move(*cluster), std::move(settings));
   if (!server.ok()) return report(server.error());
-  if (!options.is_quiet) say_ready(*server, control_host, options.has_page);
+  if (options.is_json)
+    print_addresses(*server, control_host);
+  else if (!options.is_quiet)
+    say_ready(*server, control_host, options.has_page);
+  if (options.ends_with_stdin) std::thread(terminate_after_stdin).detach();
   const Result<void> ended = server->run();
   return ended.ok() ? exit_held : report(ended.error());
 }
@@ -253,6 +309,22 @@ void add_control_options(CLI::App& command, ServeOptions& options) {
   command.add_option("--clock", options.clock, "With manual, only the control API advances time")
       ->check(CLI::IsMember({"real", "manual"}))
       ->capture_default_str();
+  command
+      .add_option("--history-mib", options.history_mib,
+                  "Memory for the control API's request history, in MiB; 0 turns it off")
+      ->check(CLI::Range(0, 65536))
+      ->capture_default_str();
+}
+
+void add_property_options(CLI::App& command, ServeOptions& options) {
+  command.add_option("file,--properties", options.properties_file, "Kafka's server.properties");
+  command.add_flag("--from-env", options.reads_environment,
+                   "Read KAFKA_* and KAFKA_CFG_* variables as Kafka's container images do; they "
+                   "override the file");
+  command
+      .add_option("--advertised-listener", options.advertised_listeners,
+                  "NAME://HOST:PORT to advertise to the clients of one listener")
+      ->allow_extra_args(false);
 }
 
 }  // namespace
@@ -264,8 +336,8 @@ void add_serve(CLI::App& app, int& exit_code) {
       ->add_option(
           "--port", options->port,
           "Port of the first broker; further brokers use the next ports; 0 picks free ports")
-      ->capture_default_str();
-  command->add_option("--host", options->host, "Address to listen on")->capture_default_str();
+      ->default_str("9092");
+  command->add_option("--host", options->host, "Address to listen on")->default_str("127.0.0.1");
   command->add_option("--advertised-host", options->advertised_host,
                       "HOST or HOST:PORT to advertise to clients (default: --host and --port); "
                       "further brokers use the next ports");
@@ -281,6 +353,7 @@ void add_serve(CLI::App& app, int& exit_code) {
       ->allow_extra_args(false);
   command->add_option("--topic", options->topics, "Topic to create: name[:partitions[:replicas]]")
       ->allow_extra_args(false);
+  add_property_options(*command, *options);
   add_security_options(*command, options->security);
   command->get_option("--listener")->excludes("--port")->excludes("--host");
   command->add_option("--data-dir", options->data_directory,
@@ -298,6 +371,10 @@ void add_serve(CLI::App& app, int& exit_code) {
       ->check(CLI::NonNegativeNumber)
       ->capture_default_str();
   add_control_options(*command, *options);
+  command->add_flag("--json", options->is_json,
+                    "Print the addresses as one line of JSON when ready");
+  command->add_flag("--exit-with-stdin", options->ends_with_stdin,
+                    "Stop when stdin closes, so that the cluster cannot outlive a test process");
   command->add_flag("--quiet", options->is_quiet, "Do not print the addresses at startup");
   command->add_flag("--debug", options->is_debug,
                     "Log cluster events and the reasons for closed connections to stderr");

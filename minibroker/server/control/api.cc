@@ -56,6 +56,7 @@ std::optional<std::map<std::string, std::string>> match(std::string_view route,
 }
 
 Json schema_of(const ControlField& field) {
+  if (field.type == FieldType::boolean) return {{"type", "boolean"}};
   Json schema = {{"type", field.type == FieldType::text ? "string" : "integer"}};
   if (field.type != FieldType::text) schema["minimum"] = field.min;
   if (!field.words.empty()) schema["enum"] = field.words;
@@ -117,6 +118,7 @@ std::span<const ControlRoute> control_routes() {
     std::vector<ControlRoute> all = state_routes();
     std::ranges::move(fault_routes(), std::back_inserter(all));
     std::ranges::move(world_routes(), std::back_inserter(all));
+    std::ranges::move(history_routes(), std::back_inserter(all));
     return all;
   }();
   return routes;

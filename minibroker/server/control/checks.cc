@@ -1,5 +1,6 @@
 #include "minibroker/server/control/checks.h"
 
+#include <algorithm>
 #include <chrono>
 
 #include "minibroker/handlers/error_answers.h"
@@ -15,11 +16,32 @@ Error invalid_field(const char* field, const char* text) {
   return {ErrorKind::invalid_argument, text, 0, field};
 }
 
+bool has_partitions(protocol::ApiKey api_key) {
+  using Key = protocol::ApiKey;
+  const auto keys = {Key::produce,
+                     Key::fetch,
+                     Key::list_offsets,
+                     Key::offset_commit,
+                     Key::offset_fetch,
+                     Key::delete_records,
+                     Key::offset_for_leader_epoch,
+                     Key::add_partitions_to_txn,
+                     Key::write_txn_markers,
+                     Key::txn_offset_commit,
+                     Key::offset_delete,
+                     Key::describe_producers};
+  return std::ranges::find(keys, api_key) != keys.end();
+}
+
 }  // namespace
 
 Result<void> check_fault_rule(const sim::FaultRule& rule) {
   if (rule.count == 0 || rule.count < -1)
     return invalid_field("count", "has to be at least 1, or -1 for no end");
+  if (rule.skip < 0) return invalid_field("skip", "has to be at least 0");
+  if (rule.partition.value_or(0) < 0) return invalid_field("partition", "has to be at least 0");
+  if (rule.partition && rule.api_key && !has_partitions(*rule.api_key))
+    return invalid_field("partition", "would never match a request of this API");
   if (rule.delay < Duration::zero() || rule.delay > std::chrono::years(100))
     return invalid_field("delay", "has to be between 0 and 100 years");
   const bool holds =
@@ -31,6 +53,13 @@ Result<void> check_fault_rule(const sim::FaultRule& rule) {
   if (!can_answer_with_error(*rule.api_key))
     return invalid_field("api", "is one that cannot be answered with one error");
   return {};
+}
+
+Result<void> check_rule_listener(const sim::FaultRule& rule,
+                                 const std::vector<Listener>& listeners) {
+  if (!rule.listener || std::ranges::count(listeners, *rule.listener, &Listener::name) > 0)
+    return {};
+  return invalid_field("listener", "is not the name of a listener");
 }
 
 Result<void> check_clock_advance(Instant now, Duration duration) {

@@ -2,6 +2,7 @@
 // invalid_argument, with the name of the field.
 #pragma once
 
+#include "minibroker/server/server.h"
 #include "minibroker/sim/fault_plan.h"
 #include "protocol/base/result.h"
 #include "protocol/base/time.h"
@@ -10,6 +11,8 @@ namespace fencepost::minibroker::server {
 
 // Whether the rule has what its action needs.
 Result<void> check_fault_rule(const sim::FaultRule& rule);
+Result<void> check_rule_listener(const sim::FaultRule& rule,
+                                 const std::vector<Listener>& listeners);
 // Whether a clock that shows `now` may advance by `duration`.
 Result<void> check_clock_advance(Instant now, Duration duration);
 

@@ -21,21 +21,6 @@ ControlAnswer no_rule(std::int64_t id) {
   return refuse(404, "there is no fault rule " + std::to_string(id));
 }
 
-// The API that is named, EndTxn or end_txn.
-const protocol::Api* api_named(const std::string& name) {
-  if (const protocol::Api* api = protocol::find_api(name)) return api;
-  const auto apis = protocol::apis();
-  const auto at = std::ranges::find_if(
-      apis, [&](const protocol::Api& api) { return protocol::snake_case(api.name) == name; });
-  return at == apis.end() ? nullptr : &*at;
-}
-
-ControlAnswer unknown_api(const std::string& name) {
-  std::vector<std::string_view> names;
-  for (const protocol::Api& api : protocol::apis()) names.push_back(api.name);
-  return refuse(400, "no API is called '" + name + "'" + did_you_mean(name, names), "api");
-}
-
 ControlAnswer unknown_error(const std::string& name) {
   std::vector<std::string_view> names;
   for (const protocol::ErrorCodeInfo& info : protocol::error_codes()) names.push_back(info.name);
@@ -70,6 +55,20 @@ ControlAnswer add(ControlledCluster& controlled, const ControlValues& values) {
   rule.topic = values.text("topic");
   rule.transactional_id = values.text("transactional_id");
   rule.group_id = values.text("group_id");
+  for (const auto& [field, pattern] :
+       {std::pair("client_id_pattern", &rule.client_id_pattern),
+        std::pair("transactional_id_pattern", &rule.transactional_id_pattern),
+        std::pair("group_id_pattern", &rule.group_id_pattern)}) {
+    if (!values.has(field)) continue;
+    Result<sim::IdPattern> parsed = sim::IdPattern::parse(*values.text(field));
+    if (!parsed) return refuse(400, parsed.error().text, field);
+    *pattern = std::move(*parsed);
+  }
+  rule.partition = values.number("partition");
+  rule.skip = values.number("skip").value_or(0);
+  rule.listener = values.text("listener");
+  if (const Result<void> known = check_rule_listener(rule, controlled.listeners()); !known)
+    return refuse(400, known.error().text, known.error().field);
   rule.from_broker = values.number("from_broker");
   rule.to_broker = values.number("to_broker");
   for (const char* field : {"from_broker", "to_broker"})
@@ -141,6 +140,8 @@ std::vector<ControlField> rule_fields() {
   ControlField count{"count", body, FieldType::integer,
                      "How many messages it takes; -1: all until it is removed; 1 unless said"};
   count.min = -1;
+  constexpr std::string_view pattern =
+      "Only ids that match this RE2 expression as a whole, such as relay-.*";
   return {action,
           {"name", body, FieldType::text, "Of what is held; it is released by it"},
           {"api", body, FieldType::text, "Only this API, as EndTxn"},
@@ -150,12 +151,33 @@ std::vector<ControlField> rule_fields() {
           {"group_id", body, FieldType::text, "Only requests that name this group"},
           {"from_broker", body, FieldType::integer, "Only requests of this broker"},
           {"to_broker", body, FieldType::integer, "Only requests to this broker"},
+          {"partition", body, FieldType::integer,
+           "Only requests that name this partition, of `topic` if that is given"},
+          {"listener", body, FieldType::text, "Only requests through the listener of this name"},
+          {"client_id_pattern", body, FieldType::text, pattern},
+          {"transactional_id_pattern", body, FieldType::text, pattern},
+          {"group_id_pattern", body, FieldType::text, pattern},
+          {"skip", body, FieldType::integer, "How many matching requests pass first"},
           count,
           {"delay_ms", body, FieldType::milliseconds, "Of delay: how late the request arrives"},
           {"error", body, FieldType::text, "Of error: its name, as NOT_COORDINATOR"}};
 }
 
 }  // namespace
+
+const protocol::Api* api_named(const std::string& name) {
+  if (const protocol::Api* api = protocol::find_api(name)) return api;
+  const auto apis = protocol::apis();
+  const auto at = std::ranges::find_if(
+      apis, [&](const protocol::Api& api) { return protocol::snake_case(api.name) == name; });
+  return at == apis.end() ? nullptr : &*at;
+}
+
+ControlAnswer unknown_api(const std::string& name) {
+  std::vector<std::string_view> names;
+  for (const protocol::Api& api : protocol::apis()) names.push_back(api.name);
+  return refuse(400, "no API is called '" + name + "'" + did_you_mean(name, names), "api");
+}
 
 std::vector<ControlRoute> fault_routes() {
   const ControlField id = path_field("id", FieldType::integer, "The rule's id");

@@ -42,6 +42,10 @@ Result<Value> read_json(const ControlField& field, const Json& json) {
     if (json.is_string()) return read_text(field, json.get<std::string>());
     return wrong(field.name, "has to be a string, not " + to_text(json));
   }
+  if (field.type == FieldType::boolean) {
+    if (json.is_boolean()) return Value(std::int64_t{json.get<bool>()});
+    return wrong(field.name, "has to be true or false, not " + to_text(json));
+  }
   const bool is_too_large =
       json.is_number_unsigned() &&
       json.get<std::uint64_t>() > std::uint64_t{std::numeric_limits<std::int64_t>::max()};

@@ -17,7 +17,7 @@
 namespace fencepost::minibroker::server {
 
 enum class FieldPlace { path, query, body };
-enum class FieldType { text, integer, milliseconds };
+enum class FieldType { text, integer, milliseconds, boolean };  // boolean: in a body only
 
 struct ControlField {
   std::string_view name;
@@ -50,6 +50,7 @@ class ControlValues {
   std::optional<std::string> text(const std::string& name) const;
   std::optional<std::int64_t> integer(const std::string& name) const;
   std::optional<int> number(const std::string& name) const;
+  bool is_true(const std::string& name) const { return integer(name) == 1; }
   std::optional<Duration> duration(const std::string& name) const;
 
  private:

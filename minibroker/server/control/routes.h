@@ -12,9 +12,14 @@
 
 namespace fencepost::minibroker::server {
 
-std::vector<ControlRoute> state_routes();  // brokers, partitions, transactions, groups, the clock
-std::vector<ControlRoute> fault_routes();  // rules that hold, drop and lose messages
-std::vector<ControlRoute> world_routes();  // crashes, links, elections, time
+std::vector<ControlRoute> state_routes();    // brokers, partitions, transactions, groups, the clock
+std::vector<ControlRoute> fault_routes();    // rules that hold, drop and lose messages
+std::vector<ControlRoute> world_routes();    // crashes, links, elections, time
+std::vector<ControlRoute> history_routes();  // past requests and transaction states
+
+// The API that is named, EndTxn or end_txn; null if there is none.
+const protocol::Api* api_named(const std::string& name);
+ControlAnswer unknown_api(const std::string& name);
 
 inline ControlAnswer answer(const Json& json, int status = 200) {
   return {status, to_text(json) + "\n", false, {}};

@@ -55,6 +55,10 @@ Json or_null(const std::optional<T>& value) {
   return value ? Json(*value) : Json(nullptr);
 }
 
+Json or_null(const std::optional<sim::IdPattern>& pattern) {
+  return pattern ? Json(pattern->text()) : Json(nullptr);
+}
+
 }  // namespace
 
 std::string to_text(const Json& json) {
@@ -119,6 +123,13 @@ Json to_json(const sim::FaultRule& rule, std::size_t held) {
                {"group_id", or_null(rule.group_id)},
                {"from_broker", or_null(rule.from_broker)},
                {"to_broker", or_null(rule.to_broker)},
+               {"partition", or_null(rule.partition)},
+               {"listener", or_null(rule.listener)},
+               {"client_id_pattern", or_null(rule.client_id_pattern)},
+               {"transactional_id_pattern", or_null(rule.transactional_id_pattern)},
+               {"group_id_pattern", or_null(rule.group_id_pattern)},
+               {"skip", rule.skip},
+               {"skipped", rule.skipped},
                {"count", rule.count},
                {"hits", rule.hits},
                {"held", held}};

@@ -1,6 +1,7 @@
 // Routes that show: brokers, partitions, transactions, groups.
 #include <algorithm>
 
+#include "minibroker/server/addresses.h"
 #include "minibroker/server/control/routes.h"
 
 namespace fencepost::minibroker::server {
@@ -15,6 +16,10 @@ ControlAnswer cluster(ControlledCluster& controlled, const ControlValues&) {
                  {"now_ms", to_timestamp(controlled.now())},
                  {"clock", controlled.has_manual_clock() ? "manual" : "real"},
                  {"digest", controlled.cluster().digest()}});
+}
+
+ControlAnswer list_addresses(ControlledCluster& controlled, const ControlValues&) {
+  return {200, addresses_json(controlled.listeners())};
 }
 
 ControlAnswer partitions(ControlledCluster& controlled, const ControlValues& values) {
@@ -103,6 +108,7 @@ std::vector<ControlRoute> state_routes() {
        "The brokers, the time, and a digest of everything that decides",
        {},
        cluster},
+      {"GET", "/v1/addresses", "The bootstrap servers and every listener", {}, list_addresses},
       {"GET",
        "/v1/partitions",
        "Every partition's leader, replicas and offsets",

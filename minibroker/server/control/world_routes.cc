@@ -4,6 +4,7 @@
 
 #include "minibroker/controller/election_words.h"
 #include "minibroker/server/control/checks.h"
+#include "minibroker/server/control/expiry.h"
 #include "minibroker/server/control/routes.h"
 #include "minibroker/sim/cut_points.h"
 #include "protocol/base/nearest.h"
@@ -20,8 +21,11 @@ Unsynced unsynced_of(const ControlValues& values) {
   return values.text("unsynced").value_or("kept") == "lost" ? Unsynced::lost : Unsynced::kept;
 }
 
-ControlAnswer reset(ControlledCluster& controlled, const ControlValues&) {
-  controlled.cluster().end_faults(controlled.now());
+ControlAnswer reset(ControlledCluster& controlled, const ControlValues& values) {
+  if (!values.is_true("data"))
+    controlled.cluster().end_faults(controlled.now());
+  else if (const Result<void> cleared = controlled.clear_data(); !cleared)
+    return conflict(cleared.error().text);
   return answer(Json::object());
 }
 
@@ -158,6 +162,37 @@ ControlAnswer advance(ControlledCluster& controlled, const ControlValues& values
   return answer({{"now_ms", to_timestamp(controlled.now())}});
 }
 
+ControlAnswer refuse_expiry(const Error& error) {
+  return refuse(error.field.empty() ? 409 : 404, error.text, error.field);
+}
+
+ControlAnswer expire_transaction(ControlledCluster& controlled, const ControlValues& values) {
+  const Result<void> expired = expire_transaction_now(controlled, *values.text("transactional_id"));
+  return expired ? answer(Json::object()) : refuse_expiry(expired.error());
+}
+
+ControlAnswer expire_members(ControlledCluster& controlled, const ControlValues& values) {
+  const auto expired =
+      expire_members_now(controlled, *values.text("group_id"), values.text("member_id"));
+  return expired ? answer({{"expired", *expired}}) : refuse_expiry(expired.error());
+}
+
+std::vector<ControlRoute> expiry_routes() {
+  return {
+      {"POST",
+       "/v1/transactions/{transactional_id}/expire",
+       "Abort an ongoing transaction and bump its epoch now, as its timeout would",
+       {path_field("transactional_id", FieldType::text, "The transactional id")},
+       expire_transaction},
+      {"POST",
+       "/v1/groups/{group_id}/expire",
+       "Remove members now, as their session timeout would",
+       {path_field("group_id", FieldType::text, "The group's id"),
+        {"member_id", FieldPlace::body, FieldType::text, "Only this member; default: all"}},
+       expire_members},
+  };
+}
+
 ControlField unsynced_field() {
   return {"unsynced",      FieldPlace::body,
           FieldType::text, "What becomes of what was not synced; kept unless said",
@@ -172,7 +207,9 @@ std::vector<ControlRoute> broker_routes() {
        "/v1/reset",
        "End all faults: remove rules and planned crashes, deliver what is held, heal links, resume "
        "and restart brokers",
-       {},
+       {{"data", body, FieldType::boolean,
+         "Also close all connections and delete all topics, records, groups, transactions and "
+         "history, on disk too. The cluster is then as at its first start"}},
        reset},
       {"GET",
        "/v1/brokers/{broker}",
@@ -273,6 +310,7 @@ std::vector<ControlRoute> link_routes() {
 std::vector<ControlRoute> world_routes() {
   std::vector<ControlRoute> routes = broker_routes();
   std::ranges::move(link_routes(), std::back_inserter(routes));
+  std::ranges::move(expiry_routes(), std::back_inserter(routes));
   return routes;
 }
 

@@ -56,6 +56,21 @@ struct EmbeddedBench {
                                  std::to_string(running.server.listeners().at(0).port)};
 };
 
+TEST_CASE_METHOD(EmbeddedBench, "C++ calls read the history and clear the data", "[embedded]") {
+  send_produce();
+  CHECK(produce_error() == ErrorCode::none);
+  CHECK(control.requests(protocol::ApiKey::produce)->at(0).outcome == sim::RequestOutcome::ok);
+  CHECK(control.requests(protocol::ApiKey::fetch)->empty());
+  CHECK(control.expire_transaction("t").error().field == "transactional_id");
+  CHECK(control.expire_members("g").error().field == "group_id");
+  REQUIRE(control.reset_with_data().ok());
+  CHECK(record_count() == 0);
+  CHECK(control.history()->empty());
+  CHECK(client.get() == EOF);
+  CHECK(control.bootstrap_servers() ==
+        "127.0.0.1:" + std::to_string(running.server.listeners().at(0).port));
+}
+
 TEST_CASE_METHOD(EmbeddedBench, "A C++ call injects an error until it is removed", "[embedded]") {
   const auto id = control.add_fault({.action = FaultAction::error,
                                      .api_key = protocol::ApiKey::produce,

@@ -3,6 +3,7 @@ test('minibroker_server', executable('minibroker_server_test', files(
     'control_test.cc',
     'file_storage_test.cc',
     'frame_reader_test.cc',
+    'history_test.cc',
     'listener_test.cc',
     'write_queue_test.cc',
     'control_http_test.cc',
