@@ -10,6 +10,7 @@ import tempfile
 from pathlib import Path
 
 from deb_file import write_deb
+from jar_file import write_jar
 from notices import write_notices
 from project import ROOT, VERSION, build, output_of
 from staging import bundle_libraries, required_glibc, stage_program
@@ -44,7 +45,13 @@ def make_deb(build_folder: Path, work: Path) -> Path:
     return write_deb(root, work)
 
 
-FORMATS = {"tarball": make_tarball, "wheel": make_wheel, "deb": make_deb}
+def make_jar(build_folder: Path, work: Path) -> Path:
+    subprocess.check_call([ROOT / "tools/prepare", "jar"])
+    stage_portable(build_folder, work / "prefix")
+    return write_jar(work / "prefix", work)
+
+
+FORMATS = {"tarball": make_tarball, "wheel": make_wheel, "deb": make_deb, "jar": make_jar}
 
 
 def main() -> None:

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from project import ROOT, build, output_of, require_build_packages
 from staging import stage_program
-from wheel_file import METADATA, NAME, write_wheel
+from wheel_file import ENTRY_POINTS, METADATA, NAME, write_wheel
 
 
 def prepare_metadata_for_build_wheel(
@@ -15,6 +15,7 @@ def prepare_metadata_for_build_wheel(
     folder = Path(metadata_directory, f"{NAME}.dist-info")
     folder.mkdir()
     (folder / "METADATA").write_text(METADATA)
+    (folder / "entry_points.txt").write_text(ENTRY_POINTS)
     return folder.name
 
 

@@ -1,11 +1,11 @@
-"""Packs a staged prefix as a wheel. The installed command is the program itself, with no Python."""
+"""Packs a staged prefix and the pytest fixture as a wheel. The command itself needs no Python."""
 
 import base64
 import hashlib
 import zipfile
 from pathlib import Path
 
-from project import SUMMARY, VERSION
+from project import ROOT, SUMMARY, VERSION
 from staging import files_below
 
 NAME = f"fencepost-{VERSION}"
@@ -16,6 +16,7 @@ Version: {VERSION}
 Summary: {SUMMARY}
 License: Apache-2.0
 """
+ENTRY_POINTS = "[pytest11]\nfencepost = fencepost.pytest_plugin\n"
 
 
 def record_line(name: str, data: bytes) -> str:
@@ -29,10 +30,15 @@ def write_wheel(prefix: Path, platform_tag: str, output: Path) -> Path:
     for file in files_below(prefix):
         name = f"scripts/{file.name}" if file.parts[0] == "bin" else f"data/{file}"
         files[f"{NAME}.data/{name}"] = (prefix / file).read_bytes()
+    sources = ROOT / "tools/fixtures/python"
+    for file in files_below(sources):
+        if file.suffix in (".py", ".typed"):
+            files[str(file)] = (sources / file).read_bytes()
     info = f"{NAME}.dist-info"
     header = f"Wheel-Version: 1.0\nGenerator: fencepost\nRoot-Is-Purelib: false\nTag: {tag}\n"
     files[f"{info}/METADATA"] = METADATA.encode()
     files[f"{info}/WHEEL"] = header.encode()
+    files[f"{info}/entry_points.txt"] = ENTRY_POINTS.encode()
     record = "".join(record_line(name, data) for name, data in files.items())
     files[f"{info}/RECORD"] = f"{record}{info}/RECORD,,\n".encode()
 

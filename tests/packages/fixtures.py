@@ -1,0 +1,73 @@
+#!/usr/bin/env python3
+"""Packs a program into the wheel or the jar, and runs a user's tests outside the checkout.
+
+usage: fixtures.py FENCEPOST wheel|jar
+tests/long/packages runs the same tests on the portable packages.
+"""
+
+import os
+import platform
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+from shell import ROOT, run
+
+sys.path.insert(0, str(ROOT / "tools/packaging"))
+from jar_file import write_jar
+from project import VERSION
+from wheel_file import write_wheel
+
+OWN_PROGRAM = {"FENCEPOST_BINARY": ""}
+
+
+def wheel_has_the_pytest_fixture(dist):
+    run(sys.executable, "-m", "venv", "--without-pip", "venv")
+    python = Path("venv/bin/python").absolute()
+    install = [sys.executable, "-m", "pip", "--python", python, "install", "-q", "--no-compile"]
+    if subprocess.call([*install, "pytest==9.2.0", "confluent-kafka==2.16.1"]) != 0:
+        print("skipped: pip could not install pytest and confluent-kafka")
+        sys.exit(77)
+    run(*install, "--no-index", *dist.glob("*.whl"))
+    assert list(Path("venv").glob("lib/*/site-packages/fencepost/py.typed"))
+    shutil.copytree(ROOT / "tests/packages/pytest_project", "project")
+    output = run(python, "-m", "pytest", "--tb=short", "-Werror", cwd="project", env=OWN_PROGRAM)
+    return int(re.findall(r"(\d+) passed", output)[-1])
+
+
+def jar_has_the_junit_extension(dist):
+    shutil.copytree(ROOT / "tests/packages/junit_project", "project")
+    # A version of its own leaves an installed release in the local repository alone.
+    version = f"{VERSION}-test"
+    coordinates = ["-DgroupId=fencepost", "-DartifactId=fencepost-junit", f"-Dversion={version}"]
+    jar = next(dist.glob("*.jar"))
+    run("mvn", "-B", "install:install-file", f"-Dfile={jar}", "-Dpackaging=jar", *coordinates)
+    output = run(
+        "mvn", "-B", "test", f"-Dfencepost.version={version}", cwd="project", env=OWN_PROGRAM
+    )
+    count = int(re.findall(r"Tests run: (\d+)", output)[-1])
+    assert count > 0, output
+    return count
+
+
+def main(program, package):
+    with tempfile.TemporaryDirectory() as work:
+        os.chdir(work)
+        os.makedirs("prefix/bin")
+        run("strip", "-o", "prefix/bin/fencepost", program)
+        if package == "jar":
+            write_jar(Path("prefix"), Path(work))
+            count = jar_has_the_junit_extension(Path(work))
+        else:
+            write_wheel(Path("prefix"), f"linux_{platform.machine()}", Path(work))
+            count = wheel_has_the_pytest_fixture(Path(work))
+    print(f"{count} passed, 0 failed, 0 skipped")
+
+
+if __name__ == "__main__":
+    if sys.argv[2:] not in (["wheel"], ["jar"]):
+        sys.exit(__doc__)
+    main(Path(sys.argv[1]).resolve(), sys.argv[2])
