@@ -196,7 +196,8 @@ Result<void> Server::Loop::listen_on(const ListenerSettings& listener) {
   const std::vector<int> brokers = cluster_.broker_ids();
   asio::error_code error;
   const auto found = tcp::resolver(context_).resolve(listener.host, "", error);
-  if (error || found.empty()) return invalid_argument("unknown host '" + listener.host + "'");
+  if (error || found.empty())
+    return invalid_argument("unknown host '" + listener.host + "' to listen on; see --host");
   for (std::size_t i = 0; i < brokers.size(); ++i) {
     const int port = listener.port == 0 ? 0 : listener.port + static_cast<int>(i);
     tcp::endpoint endpoint(found.begin()->endpoint().address(),

@@ -85,7 +85,8 @@ void World::note(std::string text) {
 
 void World::set_advertised(int broker_id, const std::string& listener, Endpoint endpoint) {
   controller_.set_address(broker_id, listener, std::move(endpoint));
-  spread_metadata();  // the very first request may ask for it
+  // A real client's very first request may be Metadata. Simulated ones begin with ApiVersions.
+  if (settings_.connections_keep_order) spread_metadata();
 }
 
 std::vector<int> World::broker_ids() const {
