@@ -12,7 +12,7 @@ namespace {
 
 using namespace std::string_view_literals;
 
-constexpr std::array names{
+constexpr std::array cut_point_names{
     "before_empty"sv,
     "after_empty"sv,
     "replicated_empty"sv,
@@ -51,11 +51,11 @@ bool is_at(const Cut& cut, int broker_id, std::string_view point, std::string_vi
 }  // namespace
 
 std::span<const std::string_view> cut_points() {
-  return names;
+  return cut_point_names;
 }
 
 std::uint64_t CutPlan::add(Cut cut) {
-  CHECK(std::ranges::find(names, cut.point) != names.end());
+  CHECK(std::ranges::find(cut_point_names, cut.point) != cut_point_names.end());
   cuts_.push_back({++last_id_, std::move(cut)});
   return last_id_;
 }
