@@ -60,6 +60,10 @@ steps:
     premise: P writes k1=s2 in a second transaction.
   - P.txn_offset_commit: {group: g, offsets: {in-0: 20}}
   - P.end_txn: abort
+    predict:
+      question: Offset 20 is staged. What is the committed offset after the abort?
+      choices: ["10", "20", There is none]
+      answer: "10"
   - R.fetch: {from: state-0, isolation: read_committed}
     expect: {records: [k1=s1, k1=s2], aborted: 1, high_watermark: 4, last_stable_offset: 4}
     predict:
@@ -78,7 +82,3 @@ steps:
     note: An abort hides records from read_committed readers only.
   - C.offset_fetch: {partitions: in-0, require_stable: true}
     expect: {offsets: {in-0: 10}}
-    predict:
-      question: The aborted transaction had staged offset 20. What is the committed offset?
-      choices: ["10", "20", There is none]
-      answer: "10"

@@ -14,12 +14,12 @@ steps:
   - P2.init_producer_id: {transactional_id: x-0-b}
   - P2.produce: {to: state-0, key: k2, value: s2}
   - P2.end_txn: commit
-  - R.watermarks: state-0
-    expect: {high_watermark: 3, last_stable_offset: 0}
     predict:
-      question: P2 has committed. Where is the last stable offset?
+      question: Where is the last stable offset after P2 commits?
       choices: ["0", "1", "3"]
       answer: "0"
+  - R.watermarks: state-0
+    expect: {high_watermark: 3, last_stable_offset: 0}
   - R.recover: {from: state-0, bound: last_stable_offset}
     expect: {state: {}, target: 0}
     predict:

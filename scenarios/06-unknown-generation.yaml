@@ -37,12 +37,6 @@ steps:
     expect:
       broker: {offsets: {in-0: 100}}
       client: {offsets: {in-0: 150}}
-    predict:
-      question: What is the group's committed offset?
-      choices: ["100", "150", There is none]
-      answer:
-        broker: "100"
-        client: "150"
     harm:
       broker: The offset went back from 150 to 100. Fifty records will be processed again.
 

@@ -49,13 +49,13 @@ steps:
       otherwise: {state: CompleteCommit}
   - clock.advance: 71s
     premise: The transaction timeout of 60 seconds passes. P does not retry.
-  - R.read: {from: a-0, isolation: read_committed}
-    expect:
-      before_decision: {records: []}
-      otherwise: {records: [k=v]}
     predict:
-      question: What does a read_committed reader receive?
+      question: What can a read_committed reader receive afterwards?
       choices: [No records, k=v]
       answer:
         before_decision: No records
         otherwise: k=v
+  - R.read: {from: a-0, isolation: read_committed}
+    expect:
+      before_decision: {records: []}
+      otherwise: {records: [k=v]}

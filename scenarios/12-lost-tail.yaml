@@ -33,6 +33,10 @@ steps:
     premise: Broker 1 loses power, and with it everything that it has not flushed.
     harm:
       one: The only copy of an acknowledged record is gone.
+    predict:
+      question: Which records will a reader receive when both brokers are back?
+      choices: [No records, Only first, first and second]
+      answer: Only first
   - clock.advance: 10s
     note: The partition has no leader and cannot be read, but both disks still hold the first record.
   - restart: 1
@@ -40,9 +44,5 @@ steps:
   - clock.advance: 5s
   - R.read: {from: a-0, isolation: read_uncommitted}
     expect: {records: [k=first]}
-    predict:
-      question: Both brokers are back. Which records does the reader receive?
-      choices: [No records, Only first, first and second]
-      answer: Only first
     harm:
       one: The second record was acknowledged with acks=all, and it is lost.

@@ -35,16 +35,26 @@ Fencepost.dom = (() => {
   /** @param {number} level @param {...unknown} children */
   const heading = (level, ...children) => element(`h${Math.min(level, 6)}.label`, {}, children);
 
-  /** Lets a long name wrap after its underscores. @param {string} name */
+  /**
+   * Lets a long name wrap after its underscores.
+   * @param {string} name
+   */
   const breakable = name => name.split(/(?<=_)/).map(part => [part, element('wbr', {})]);
 
   /**
    * A <details> that stays open when it is drawn again.
-   * @param {Set<string>} opened @param {string} key @param {string} summary @param {unknown} content
+   * @param {Set<string>} opened
+   * @param {string} key
+   * @param {string} summary
+   * @param {unknown} content
    */
-  const folded = (opened, key, summary, content) => element(`details.${key}`,
+  const folded = (opened, key, summary, content) =>
+    element(
+      `details.${key}`,
       {open: opened.has(key), toggle: event => opened[event.target.open ? 'add' : 'delete'](key)},
-      element('summary', {'data-key': key}, summary), content);
+      element('summary', {'data-key': key}, summary),
+      content,
+    );
 
   return {element, fill, heading, breakable, folded};
 })();

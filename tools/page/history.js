@@ -20,10 +20,14 @@
 Fencepost.history = (() => {
   /**
    * The index of the last item whose key is at most `limit`, or -1.
-   * @template T @param {T[]} sorted @param {number} limit @param {(item: T) => number} keyOf
+   * @template T
+   * @param {T[]} sorted
+   * @param {number} limit
+   * @param {(item: T) => number} keyOf
    */
   function lastUpTo(sorted, limit, keyOf) {
-    let low = 0, high = sorted.length;
+    let low = 0,
+      high = sorted.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if (keyOf(sorted[middle]) <= limit) low = middle + 1;
@@ -32,9 +36,13 @@ Fencepost.history = (() => {
     return low - 1;
   }
 
-  /** Tells apart batches that had one offset at different times.
-   * @param {string} partition @param {FpBatch} batch */
-  const identity = (partition, batch) => `${partition} ${batch.offset} ${batch.producer} ${batch.records}`;
+  /**
+   * Tells apart batches that had one offset at different times.
+   * @param {string} partition
+   * @param {FpBatch} batch
+   */
+  const identity = (partition, batch) =>
+    `${partition} ${batch.offset} ${batch.producer} ${batch.records}`;
 
   /** @param {FpEvent[]} base the first events */
   function create(base = []) {
@@ -58,32 +66,50 @@ Fencepost.history = (() => {
       return {...change, newest};
     }
 
-    /** Every event takes one tick. @param {FpEvent} event */
+    /**
+     * Every event takes one tick.
+     * @param {FpEvent} event
+     */
     function add({kind, key = '', value}) {
       ++tick;
       if (!versions[kind]) return;
       const list = versions[kind].get(key) ?? [];
-      list.push({tick, value: kind === 'log' && value ? extended(key, value, list.at(-1)?.value) : value});
+      list.push({
+        tick,
+        value: kind === 'log' && value ? extended(key, value, list.at(-1)?.value) : value,
+      });
       versions[kind].set(key, list);
     }
 
     /** @returns {FpState} */
     function stateAt(at = tick) {
       /** @param {string} kind */
-      const all = kind => new Map([...versions[kind]].flatMap(([key, list]) => {
-        const value = list[lastUpTo(list, at, it => it.tick)]?.value;
-        return value ? [[key, value]] : [];
-      }));
-      return {broker: all('broker'), partition: all('partition'), log: all('log'), group: all('group')};
+      const all = kind =>
+        new Map(
+          [...versions[kind]].flatMap(([key, list]) => {
+            const value = list[lastUpTo(list, at, it => it.tick)]?.value;
+            return value ? [[key, value]] : [];
+          }),
+        );
+      return {
+        broker: all('broker'),
+        partition: all('partition'),
+        log: all('log'),
+        group: all('group'),
+      };
     }
 
     base.forEach(add);
     return {
-      add, stateAt, now: () => tick,
+      add,
+      stateAt,
+      now: () => tick,
       /** @param {{actor: string, partition: string, base_offset: number}} write */
-      nameWriter: write => writers.set(newestAt.get(`${write.partition} ${write.base_offset}`) ?? '', write.actor),
+      nameWriter: write =>
+        writers.set(newestAt.get(`${write.partition} ${write.base_offset}`) ?? '', write.actor),
       /** @param {string} partition @param {FpBatch} batch */
-      writerOf: (partition, batch) => writers.get(identity(partition, batch)) ?? writers.get(batch.producer),
+      writerOf: (partition, batch) =>
+        writers.get(identity(partition, batch)) ?? writers.get(batch.producer),
       /** @param {string} key */
       isEverWritten: key => versions.log.has(key),
     };
@@ -91,14 +117,18 @@ Fencepost.history = (() => {
 
   /**
    * The newest batches, oldest first. A marker decides the open batches of its producer before it.
-   * @param {FpLog | undefined} log @param {number} count
+   * @param {FpLog | undefined} log
+   * @param {number} count
    */
   function tail(log, count) {
-    const batches = [], decisions = new Map();
+    const batches = [],
+      decisions = new Map();
     for (let it = log?.newest; it && batches.length < count; it = it.previous) {
       if (it.state === 'commit_marker') decisions.set(it.producer, 'committed');
       if (it.state === 'abort_marker') decisions.set(it.producer, 'aborted');
-      batches.push(it.state === 'open' ? {...it, state: String(decisions.get(it.producer) ?? 'open')} : it);
+      batches.push(
+        it.state === 'open' ? {...it, state: String(decisions.get(it.producer) ?? 'open')} : it,
+      );
     }
     return batches.reverse();
   }

@@ -2,8 +2,9 @@
 // every step, and answers a request for newer ones as soon as there are any.
 'use strict';
 
-const redrawPause = 100, retryPause = 2000;  // milliseconds
-const stepsKept = 50000;  // then the page starts again from what the server still has
+const redrawPause = 100,
+  retryPause = 2000; // milliseconds
+const stepsKept = 50000; // then the page starts again from what the server still has
 
 const rest = ms => new Promise(done => setTimeout(done, ms));
 
@@ -15,16 +16,24 @@ function namedStep(step) {
     const first = step.timeline.find(it => it.label || it.text);
     return {...step, actor: '', verb: first?.label ?? first?.text ?? 'Cluster update'};
   }
-  const isRequest = message.kind === 'request', client = isRequest ? message.lane : message.to;
+  const isRequest = message.kind === 'request',
+    client = isRequest ? message.lane : message.to;
   const response = step.timeline.find(it => it.to === client && it.label === message.label);
-  return {...step, actor: Fencepost.sequence.parseLane(client).name,
-          verb: message.label, arguments: isRequest ? message.text : 'response',
-          conditions: step.timeline.filter(it => it.fate).map(it => `${it.label} ${it.kind} ${it.fate}`),
-          outcome: response?.error, result: response && !response.fate && resultOf(response)};
+  return {
+    ...step,
+    actor: Fencepost.sequence.parseLane(client).name,
+    verb: message.label,
+    arguments: isRequest ? message.text : 'response',
+    conditions: step.timeline.filter(it => it.fate).map(it => `${it.label} ${it.kind} ${it.fate}`),
+    outcome: response?.error,
+    result: response && !response.fate && resultOf(response),
+  };
 }
 
-const resultOf = ({label, text = ''}) => text.replace(/^NONE$/, 'no error').replace(/^NONE /,
-    label === 'Fetch' ? 'raw response, before the client filters it: ' : '');
+const resultOf = ({label, text = ''}) =>
+  text
+    .replace(/^NONE$/, 'no error')
+    .replace(/^NONE /, label === 'Fetch' ? 'raw response, before the client filters it: ' : '');
 
 // Returns the number of the newest step that the page has now.
 async function showStepsAfter(number) {
@@ -33,14 +42,22 @@ async function showStepsAfter(number) {
   if (!response.ok) throw new Error(`status ${response.status}`);
   const {base, steps} = await response.json();
   if (base) {
-    const question = 'Each request is a step. ' +
-        (steps[0].step > 1 ? `Steps before ${steps[0].step} are no longer kept.` : 'Go back to any of them.');
-    mountPage([{file: '', title: 'Live cluster', question, look: [], variant: '', where: '', base},
-               ...steps.map(namedStep)], {isLive: true, predict: false});
+    const question =
+      'Each request is a step. ' +
+      (steps[0].step > 1
+        ? `Steps before ${steps[0].step} are no longer kept.`
+        : 'Go back to any of them.');
+    mountPage(
+      [
+        {file: '', title: 'Live cluster', question, look: [], variant: '', where: '', base},
+        ...steps.map(namedStep),
+      ],
+      {isLive: true, predict: false},
+    );
   } else {
     viewer.append(steps.map(namedStep));
   }
-  return !base && viewer.numbers.length > stepsKept ? 0 : steps.at(-1)?.step ?? number;
+  return !base && viewer.numbers.length > stepsKept ? 0 : (steps.at(-1)?.step ?? number);
 }
 
 async function follow() {

@@ -5,7 +5,9 @@
 Fencepost.moment = (() => {
   const {element, heading, folded} = Fencepost.dom;
   const {indexAt, phasesOf, drawTitle, errorOf} = Fencepost.run;
-  const phasesShown = 24, earlierStepsShown = 40, wireRowsShown = 200;
+  const phasesShown = 24,
+    earlierStepsShown = 40,
+    wireRowsShown = 200;
 
   /** @param {number} ms */
   const seconds = ms => `${(ms / 1000).toFixed(3)} s`;
@@ -15,14 +17,41 @@ Fencepost.moment = (() => {
     const took = (step.ended_ms ?? 0) - step.started_ms;
     const text = step.result || step.remark;
     return [
-      (text || step.harm) && element('div.result', {class: step.harm ? 'harm' : errorOf(step) && 'refused'},
-          text && element('p', {}, element('span.kind', {}, 'Result'), ' ', element('b', {}, text),
-              took >= 1000 && ` after ${seconds(took)}`),
-          step.harm && element('p', {}, element('span.kind', {}, '⚠ Harm'), ' ', step.harm)),
-      step.ok === false && element('div.failed', {}, element('b', {}, 'Not as expected'),
-          element('dl', {}, [['expected', step.expected], ['actual', step.actual], ['replay', variant.replay]].map(
-              ([name, value]) => [element('dt', {}, name), element('dd', {}, element('code', {}, value))]))),
-      step.note && element('p.note', {}, step.note)];
+      (text || step.harm) &&
+        element(
+          'div.result',
+          {class: step.harm ? 'harm' : errorOf(step) && 'refused'},
+          text &&
+            element(
+              'p',
+              {},
+              element('span.kind', {}, 'Result'),
+              ' ',
+              element('b', {}, text),
+              took >= 1000 && ` after ${seconds(took)}`,
+            ),
+          step.harm && element('p', {}, element('span.kind', {}, '⚠ Harm'), ' ', step.harm),
+        ),
+      step.ok === false &&
+        element(
+          'div.failed',
+          {},
+          element('b', {}, 'Not as expected'),
+          element(
+            'dl',
+            {},
+            [
+              ['expected', step.expected],
+              ['actual', step.actual],
+              ['replay', variant.replay],
+            ].map(([name, value]) => [
+              element('dt', {}, name),
+              element('dd', {}, element('code', {}, value)),
+            ]),
+          ),
+        ),
+      step.note && element('p.note', {}, step.note),
+    ];
   }
 
   /** @param {FpView} view @param {FpVariant} variant @param {FpStep} step */
@@ -32,59 +61,153 @@ Fencepost.moment = (() => {
     const chosen = view.phase <= events.length ? view.phase : 0;
     const first = Math.max(0, chosen - phasesShown / 2);
     /** @param {number} phase @param {string} text */
-    const button = (phase, text) => element('button', {'aria-pressed': String(phase === chosen),
-      'data-key': `phase-${variant.name}-${phase}`, click: () => view.go({phase})}, text);
-    return [element('div.phases', {role: 'group', 'aria-label': 'Inside this step'},
+    const button = (phase, text) =>
+      element(
+        'button',
+        {
+          'aria-pressed': String(phase === chosen),
+          'data-key': `phase-${variant.name}-${phase}`,
+          click: () => view.go({phase}),
+        },
+        text,
+      );
+    return [
+      element(
+        'div.phases',
+        {role: 'group', 'aria-label': 'Inside this step'},
         element('span.kind', {}, 'Inside this step'),
-        events.slice(first, first + phasesShown).map((it, i) => button(first + i + 1, it.label ?? '')),
-        events.length > first + phasesShown && '…', button(0, 'End')),
-      chosen > 0 && element('p.explanation', {}, events[chosen - 1].text)];
+        events
+          .slice(first, first + phasesShown)
+          .map((it, i) => button(first + i + 1, it.label ?? '')),
+        events.length > first + phasesShown && '…',
+        button(0, 'End'),
+      ),
+      chosen > 0 && element('p.explanation', {}, events[chosen - 1].text),
+    ];
   }
 
   /** @param {FpView} view @param {FpStep} step */
   function drawWire(view, step) {
     const rows = step.exchanges?.length
-        ? step.exchanges.flatMap(it => [`→ ${it.api} v${it.version} ${it.request}`, `← ${it.answer}`])
-        : step.timeline.filter(it => it.to).map(it => `${it.kind === 'request' ? '→' : '←'} ${it.label} ${it.text ?? ''}`);
-    return rows.length > 0 && folded(view.opened, 'wire', 'Wire traffic', [
-      element('ol.exchanges', {}, rows.slice(0, wireRowsShown).map(text => element('li', {}, text))),
-      element('p.hint', {}, rows.length > wireRowsShown && `${rows.length - wireRowsShown} more lines. `,
+      ? step.exchanges.flatMap(it => [`→ ${it.api} v${it.version} ${it.request}`, `← ${it.answer}`])
+      : step.timeline
+          .filter(it => it.to)
+          .map(it => `${it.kind === 'request' ? '→' : '←'} ${it.label} ${it.text ?? ''}`);
+    return (
+      rows.length > 0 &&
+      folded(view.opened, 'wire', 'Wire traffic', [
+        element(
+          'ol.exchanges',
+          {},
+          rows.slice(0, wireRowsShown).map(text => element('li', {}, text)),
+        ),
+        element(
+          'p.hint',
+          {},
+          rows.length > wireRowsShown && `${rows.length - wireRowsShown} more lines. `,
           'NONE means no error, and “producer 1/0” is producer id 1 in epoch 0.',
           rows.some(text => text.startsWith('→ Fetch')) &&
-              ' A Fetch response includes aborted records. A read_committed client drops them.')]);
+            ' A Fetch response includes aborted records. A read_committed client drops them.',
+        ),
+      ])
+    );
   }
 
-  /** @param {FpView} view @param {FpVariant} variant @param {FpStep} step @param {boolean} isHidden
-   * @param {FpEvent} [current] */
+  /**
+   * @param {FpView} view
+   * @param {FpVariant} variant
+   * @param {FpStep} step
+   * @param {boolean} isHidden
+   * @param {FpEvent} [current]
+   */
   function drawMessages(view, variant, step, isHidden, current) {
     const end = indexAt(variant, step.step) + (isHidden ? 0 : 1);
-    const events = !view.showsEarlier && !isHidden ? step.timeline
-        : variant.steps.slice(Math.max(0, end - (view.showsEarlier ? earlierStepsShown : 2)), end).flatMap(it =>
-            [{kind: 'step', label: `Step ${it.step}: ${it.actor} ${it.verb}`}, ...it.timeline]);
-    return element('section.messages.card', {},
-        element('div.caption', {}, heading(view.level + 2, 'Messages'),
-            element('label', {}, element('input', {type: 'checkbox', checked: view.showsEarlier,
-              'data-key': `earlier-${variant.name}`, change: () => view.go({showsEarlier: !view.showsEarlier})}),
-            ' Include earlier steps')),
-        Fencepost.sequence.draw(events, current), !isHidden && drawWire(view, step));
+    const events =
+      !view.showsEarlier && !isHidden
+        ? step.timeline
+        : variant.steps
+            .slice(Math.max(0, end - (view.showsEarlier ? earlierStepsShown : 2)), end)
+            .flatMap(it => [
+              {kind: 'step', label: `Step ${it.step}: ${it.actor} ${it.verb}`},
+              ...it.timeline,
+            ]);
+    return element(
+      'section.messages.card',
+      {},
+      element(
+        'div.caption',
+        {},
+        heading(view.level + 2, 'Messages'),
+        element(
+          'label',
+          {},
+          element('input', {
+            type: 'checkbox',
+            checked: view.showsEarlier,
+            'data-key': `earlier-${variant.name}`,
+            change: () => view.go({showsEarlier: !view.showsEarlier}),
+          }),
+          ' Include earlier steps',
+        ),
+      ),
+      Fencepost.sequence.draw(events, current),
+      !isHidden && drawWire(view, step),
+    );
   }
 
   /** @param {FpView} view @param {FpVariant} variant */
   function drawProperties(view, variant) {
-    return variant.properties.length > 0 && element('section.end.card', {},
+    return (
+      variant.properties.length > 0 &&
+      element(
+        'section.end.card',
+        {},
         heading(view.level + 2, 'Properties at the end of the run'),
-        element('ul', {}, variant.properties.map(it => element('li', {},
-            it.is_checked ? element(`span.tag.${it.broken ? 'bad' : 'good'}`, {}, it.broken ? '⚠ broken' : 'holds')
-                          : element('span.tag', {}, 'not checked on a real cluster'),
-            ' ', it.property.replaceAll('_', ' '), it.broken && `: ${it.broken}`))));
+        element(
+          'ul',
+          {},
+          variant.properties.map(it =>
+            element(
+              'li',
+              {},
+              it.is_checked
+                ? element(
+                    `span.tag.${it.broken ? 'bad' : 'good'}`,
+                    {},
+                    it.broken ? '⚠ broken' : 'holds',
+                  )
+                : element('span.tag', {}, 'not checked on a real cluster'),
+              ' ',
+              it.property.replaceAll('_', ' '),
+              it.broken && `: ${it.broken}`,
+            ),
+          ),
+        ),
+      )
+    );
   }
 
-  /** @param {FpView} view @param {FpVariant} variant @param {number} from @param {number} to ticks */
+  /**
+   * @param {FpView} view
+   * @param {FpVariant} variant
+   * @param {number} from
+   * @param {number} to ticks
+   */
   function drawCluster(view, {history, showsFlush}, from, to) {
     const state = history.stateAt(to);
     if (state.broker.size === 0)
-      return element('p.hint', {}, 'This ran on a real cluster, so only the actors’ messages are known.');
-    return Fencepost.cluster.draw({state, before: history.stateAt(from), history, showsFlush, level: view.level + 2});
+      return element(
+        'p.hint',
+        {},
+        'This ran on a real cluster, so only the actors’ messages are known.',
+      );
+    return Fencepost.cluster.draw({
+      state,
+      before: history.stateAt(from),
+      history,
+      showsFlush,
+      level: view.level + 2,
+    });
   }
 
   /** @param {FpView} view @param {FpVariant} variant @param {FpStep} step */
@@ -93,26 +216,50 @@ Fencepost.moment = (() => {
     const end = isHidden ? step.tick : step.tick + step.timeline.length;
     const title = `h${view.level + 1}.title`;
     if (step.step !== view.number)
-      return [element(title, {}, `This variant has no step ${view.number}`), drawCluster(view, variant, end, end)];
+      return [
+        element(title, {}, `This variant has no step ${view.number}`),
+        drawCluster(view, variant, end, end),
+      ];
     const phase = isHidden ? undefined : phasesOf(step)[view.phase - 1];
     return [
-      element(title, {'data-step': step.step}, drawTitle(step), element('small', {}, ` at ${seconds(step.started_ms)}`)),
+      element(
+        title,
+        {'data-step': step.step},
+        drawTitle(step),
+        element('small', {}, ` at ${seconds(step.started_ms)}`),
+      ),
       step.premise && element('p.premise', {}, step.premise),
       Fencepost.predict.draw(view, variant, step),
-      isHidden ? element('p.kind', {}, 'Before this step') : [drawResult(variant, step), drawPhases(view, variant, step)],
+      isHidden
+        ? element('p.kind', {}, 'Before this step')
+        : [drawResult(variant, step), drawPhases(view, variant, step)],
       !isHidden && step === variant.steps.at(-1) && drawProperties(view, variant),
-      element('div.pictures', {}, drawCluster(view, variant, phase?.from ?? step.tick, phase?.to ?? end),
-          drawMessages(view, variant, step, isHidden, phase?.event))];
+      element(
+        'div.pictures',
+        {},
+        drawCluster(view, variant, phase?.from ?? step.tick, phase?.to ?? end),
+        drawMessages(view, variant, step, isHidden, phase?.event),
+      ),
+    ];
   }
 
   /** @param {FpView} view @param {FpVariant} variant */
   function draw(view, variant) {
     const step = variant.steps[indexAt(variant, view.number)];
-    return element('section', {},
-        view.variants.length > 1 && element('div.column', {},
-            element('b', {}, Fencepost.heading.variantName(view, variant)), Fencepost.heading.drawGiven(variant)),
-        variant.skipped && element('p.result.refused', {}, element('span.kind', {}, 'Skipped'), ' ', variant.skipped),
-        step ? drawStep(view, variant, step) : element('p.hint', {}, 'No step has run.'));
+    return element(
+      'section',
+      {},
+      view.variants.length > 1 &&
+        element(
+          'div.column',
+          {},
+          element('b', {}, Fencepost.heading.variantName(view, variant)),
+          Fencepost.heading.drawGiven(variant),
+        ),
+      variant.skipped &&
+        element('p.result.refused', {}, element('span.kind', {}, 'Skipped'), ' ', variant.skipped),
+      step ? drawStep(view, variant, step) : element('p.hint', {}, 'No step has run.'),
+    );
   }
 
   return {draw};

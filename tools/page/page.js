@@ -9,26 +9,42 @@ let viewer;
 
 function placeInAddress() {
   const asked = new URLSearchParams(location.hash.slice(1));
-  return {file: asked.get('file'), variant: asked.getAll('variant'), predict: asked.has('predict'),
-          step: Number(asked.get('step')) || (objects.length ? undefined : Infinity),
-          phase: Number(asked.get('phase'))};
+  return {
+    file: asked.get('file'),
+    variant: asked.getAll('variant'),
+    predict: asked.has('predict'),
+    step: Number(asked.get('step')) || (objects.length ? undefined : Infinity),
+    phase: Number(asked.get('phase')),
+  };
 }
 
 function showInAddress(view) {
   document.title = `${Fencepost.heading.titleOf(view, view.scenario)} – Fencepost`;
   // A live page that follows the newest step goes on following after a reload.
-  const isFollowing = !objects.length && !view.phase && view.number === view.variants[0].steps.at(-1).step;
-  const parts = [['file', hasSeveralFiles && view.scenario.file],
-                 ...view.variants.map(it => ['variant', view.scenario.variants.length > 1 && it.name]),
-                 ['step', !isFollowing && view.number], ['phase', view.phase], ['predict', view.predicts && 'on']];
-  const fragment = parts.filter(([, text]) => text).map(([name, text]) =>
-      `${name}=${encodeURIComponent(text).replaceAll('%2F', '/')}`).join('&');
+  const isFollowing =
+    !objects.length && !view.phase && view.number === view.variants[0].steps.at(-1).step;
+  const parts = [
+    ['file', hasSeveralFiles && view.scenario.file],
+    ...view.variants.map(it => ['variant', view.scenario.variants.length > 1 && it.name]),
+    ['step', !isFollowing && view.number],
+    ['phase', view.phase],
+    ['predict', view.predicts && 'on'],
+  ];
+  const fragment = parts
+    .filter(([, text]) => text)
+    .map(([name, text]) => `${name}=${encodeURIComponent(text).replaceAll('%2F', '/')}`)
+    .join('&');
   if (fragment !== location.hash.slice(1)) history.replaceState(null, '', `#${fragment}`);
 }
 
 function mountPage(run, options) {
-  viewer = Fencepost.mountRun(byId('viewer'), run,
-      {...placeInAddress(), headingLevel: 1, ownsPage: true, onShow: showInAddress, ...options});
+  viewer = Fencepost.mountRun(byId('viewer'), run, {
+    ...placeInAddress(),
+    headingLevel: 1,
+    ownsPage: true,
+    onShow: showInAddress,
+    ...options,
+  });
 }
 
 addEventListener('hashchange', () => viewer?.open(placeInAddress()));

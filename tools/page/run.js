@@ -28,7 +28,8 @@ Fencepost.run = (() => {
     // The first step's timeline opens with the initial state, which has no labels or texts.
     let first = 0;
     if (variant.history.now() === 0)
-      while (events[first] && !events[first].label && !events[first].text) variant.history.add(events[first++]);
+      while (events[first] && !events[first].label && !events[first].text)
+        variant.history.add(events[first++]);
     const timeline = events.slice(first);
     variant.steps.push({...object, timeline, tick: variant.history.now()});
     timeline.forEach(variant.history.add);
@@ -36,7 +37,9 @@ Fencepost.run = (() => {
     variant.hasHarm ||= Boolean(object.harm);
     variant.showsFlush ||= object.verb === 'sync' || object.arguments?.unsynced === 'lost';
     if (object.ok === false)
-      variant.failures.push(`step ${object.step} expected ${object.expected}, and got ${object.actual}`);
+      variant.failures.push(
+        `step ${object.step} expected ${object.expected}, and got ${object.actual}`,
+      );
   }
 
   /** @param {any[]} objects */
@@ -44,11 +47,22 @@ Fencepost.run = (() => {
     /** @type {FpScenario[]} */
     const scenarios = [];
     for (const it of objects) {
-      const scenario = scenarios.at(-1), variant = scenario?.variants.at(-1);
+      const scenario = scenarios.at(-1),
+        variant = scenario?.variants.at(-1);
       if (it.title !== undefined) {
-        const added = {...it, name: it.variant, steps: [], properties: [], failures: [],
-                       history: Fencepost.history.create(it.base)};
-        if (scenario && scenario.file === it.file && scenario.variants.every(({name}) => name !== it.variant))
+        const added = {
+          ...it,
+          name: it.variant,
+          steps: [],
+          properties: [],
+          failures: [],
+          history: Fencepost.history.create(it.base),
+        };
+        if (
+          scenario &&
+          scenario.file === it.file &&
+          scenario.variants.every(({name}) => name !== it.variant)
+        )
           scenario.variants.push(added);
         else scenarios.push({...it, variants: [added]});
       } else if (!scenario || !variant || it.digest) {
@@ -59,7 +73,10 @@ Fencepost.run = (() => {
       } else if (it.property) {
         variant.properties.push(it);
         variant.hasHarm ||= it.is_checked && Boolean(it.broken);
-        if (!it.ok) variant.failures.push(`${it.property} ${it.broken ? `is broken: ${it.broken}` : 'should have been broken'}`);
+        if (!it.ok)
+          variant.failures.push(
+            `${it.property} ${it.broken ? `is broken: ${it.broken}` : 'should have been broken'}`,
+          );
       } else if (it.failure) {
         variant.failures.push(it.failure);
       } else if (it.skipped) {
@@ -69,22 +86,38 @@ Fencepost.run = (() => {
     return scenarios;
   }
 
-  /** The index of that step, or of the last one before it. @param {FpVariant} variant @param {number} number */
-  const indexAt = (variant, number) => Fencepost.history.lastUpTo(variant.steps, number, it => it.step);
+  /**
+   * The index of that step, or of the last one before it.
+   * @param {FpVariant} variant
+   * @param {number} number
+   */
+  const indexAt = (variant, number) =>
+    Fencepost.history.lastUpTo(variant.steps, number, it => it.step);
 
-  /** That step in each variant that has it. @param {FpVariant[]} variants @param {number} number */
+  /**
+   * That step in each variant that has it.
+   * @param {FpVariant[]} variants
+   * @param {number} number
+   */
   const stepsAt = (variants, number) =>
-      variants.map(it => it.steps[indexAt(it, number)]).filter(it => it?.step === number);
+    variants.map(it => it.steps[indexAt(it, number)]).filter(it => it?.step === number);
 
   /** @param {FpVariant[]} variants */
   const numbersOf = variants =>
-      [...new Set(variants.flatMap(it => it.steps.map(({step}) => step)))].sort((a, b) => a - b);
+    [...new Set(variants.flatMap(it => it.steps.map(({step}) => step)))].sort((a, b) => a - b);
 
-  /** The named changes of a step. Each lasts until the next, so it includes its replication.
-   * @param {FpStep} step */
+  /**
+   * The named changes of a step. Each lasts until the next, so it includes its replication.
+   * @param {FpStep} step
+   */
   function phasesOf(step) {
-    const named = step.timeline.flatMap((event, i) => event.label && !event.to ? [{event, from: step.tick + i}] : []);
-    return named.map((it, i) => ({...it, to: named[i + 1]?.from ?? step.tick + step.timeline.length}));
+    const named = step.timeline.flatMap((event, i) =>
+      event.label && !event.to ? [{event, from: step.tick + i}] : [],
+    );
+    return named.map((it, i) => ({
+      ...it,
+      to: named[i + 1]?.from ?? step.tick + step.timeline.length,
+    }));
   }
 
   /** @param {unknown} it @returns {string} */
@@ -92,17 +125,25 @@ Fencepost.run = (() => {
     if (it === null || it === undefined) return '';
     if (typeof it !== 'object') return String(it) || "''";
     if (Array.isArray(it)) return it.map(valueText).join(', ');
-    return Object.entries(it).map(([name, part]) =>
-        `${name}: ${part && typeof part === 'object' ? `[${valueText(part)}]` : valueText(part)}`).join(', ');
+    return Object.entries(it)
+      .map(
+        ([name, part]) =>
+          `${name}: ${part && typeof part === 'object' ? `[${valueText(part)}]` : valueText(part)}`,
+      )
+      .join(', ');
   }
 
   /** @param {FpStep} step */
-  const drawTitle = step => [step.actor && [element('b.actor', {}, step.actor), ' '],
-    element('b', {}, breakable(step.verb)), ' ', element('span.arguments', {}, valueText(step.arguments)),
-    step.conditions?.map(text => [' ', element('span.tag.warning', {}, text)])];
+  const drawTitle = step => [
+    step.actor && [element('b.actor', {}, step.actor), ' '],
+    element('b', {}, breakable(step.verb)),
+    ' ',
+    element('span.arguments', {}, valueText(step.arguments)),
+    step.conditions?.map(text => [' ', element('span.tag.warning', {}, text)]),
+  ];
 
   /** @param {FpStep} step */
-  const errorOf = step => step.outcome && step.outcome !== 'NONE' ? step.outcome : '';
+  const errorOf = step => (step.outcome && step.outcome !== 'NONE' ? step.outcome : '');
 
   return {read, addStep, indexAt, stepsAt, numbersOf, phasesOf, valueText, drawTitle, errorOf};
 })();

@@ -7,27 +7,42 @@ Fencepost.sequence = (() => {
   const {element, breakable} = Fencepost.dom;
   const rowsShown = 400;
   /** In the order of their lanes. @type {Record<string, string>} */
-  const roles = {client: 'client', transactions: 'Transaction coordinator', leader: 'Partition leader',
-                 groups: 'Group coordinator', follower: 'Follower', broker: 'Broker'};
+  const roles = {
+    client: 'client',
+    transactions: 'Transaction coordinator',
+    leader: 'Partition leader',
+    groups: 'Group coordinator',
+    follower: 'Follower',
+    broker: 'Broker',
+  };
 
   function parseLane(lane = '') {
-    const [role] = lane.split(':'), name = lane.slice(role.length + 1);
+    const [role] = lane.split(':'),
+      name = lane.slice(role.length + 1);
     const rank = Object.keys(roles).indexOf(role);
-    return role === 'client' ? {rank, name: name || '(no id)', detail: 'client'}
-                             : {rank, name: roles[role], detail: `broker ${name}`};
+    return role === 'client'
+      ? {rank, name: name || '(no id)', detail: 'client'}
+      : {rank, name: roles[role], detail: `broker ${name}`};
   }
 
   /** @param {FpEvent} event @param {string[]} lanes */
   function drawMessage(event, lanes) {
-    const from = lanes.indexOf(event.lane ?? ''), to = lanes.indexOf(event.to ?? '');
-    const text = event.kind === 'request' ? event.label ?? '' : event.error ?? 'response';
-    const first = 2 * Math.min(from, to) + 2, last = 2 * Math.max(from, to) + 2;
-    return element(`li.message.${event.kind}.${event.fate ?? ''}.${to < from ? 'leftward' : ''}`,
-        {class: event.error && 'refused', title: `${event.label} ${event.text ?? ''}`},
-        element('span.unseen', {}, `${parseLane(event.lane).name} to ${parseLane(event.to).name}: `),
-        element('span.words', {style: `grid-column: ${first - 1} / ${last + 1}`},
-            element('span', {}, breakable(text), event.fate && [' ', element('b', {}, event.fate)])),
-        element('span.arrow', {style: `grid-column: ${first} / ${last}`, 'aria-hidden': 'true'}));
+    const from = lanes.indexOf(event.lane ?? ''),
+      to = lanes.indexOf(event.to ?? '');
+    const text = event.kind === 'request' ? (event.label ?? '') : (event.error ?? 'response');
+    const first = 2 * Math.min(from, to) + 2,
+      last = 2 * Math.max(from, to) + 2;
+    return element(
+      `li.message.${event.kind}.${event.fate ?? ''}.${to < from ? 'leftward' : ''}`,
+      {class: event.error && 'refused', title: `${event.label} ${event.text ?? ''}`},
+      element('span.unseen', {}, `${parseLane(event.lane).name} to ${parseLane(event.to).name}: `),
+      element(
+        'span.words',
+        {style: `grid-column: ${first - 1} / ${last + 1}`},
+        element('span', {}, breakable(text), event.fate && [' ', element('b', {}, event.fate)]),
+      ),
+      element('span.arrow', {style: `grid-column: ${first} / ${last}`, 'aria-hidden': 'true'}),
+    );
   }
 
   /**
@@ -35,23 +50,47 @@ Fencepost.sequence = (() => {
    * @param {FpEvent} [current] the event to mark
    */
   function draw(timeline, current) {
-    const all = timeline.filter(it => it.label || it.text), events = all.slice(-rowsShown);
+    const all = timeline.filter(it => it.label || it.text),
+      events = all.slice(-rowsShown);
     if (events.length === 0) return element('p.hint', {}, 'No messages.');
-    const lanes = [...new Set(events.flatMap(it => [it.lane ?? '', it.to ?? '']))].filter(Boolean)
-        .sort((one, other) => parseLane(one).rank - parseLane(other).rank || one.localeCompare(other));
+    const lanes = [...new Set(events.flatMap(it => [it.lane ?? '', it.to ?? '']))]
+      .filter(Boolean)
+      .sort(
+        (one, other) => parseLane(one).rank - parseLane(other).rank || one.localeCompare(other),
+      );
     const rows = events.map(it => {
       if (it.to) return drawMessage(it, lanes);
       const columns = it.lane ? `${2 * lanes.indexOf(it.lane) + 1} / span 2` : '1 / -1';
-      return element('li', {}, element(it.kind === 'step' ? 'span.divider' : 'span.happening',
+      return element(
+        'li',
+        {},
+        element(
+          it.kind === 'step' ? 'span.divider' : 'span.happening',
           {style: `grid-column: ${columns}`, class: it === current && 'current', title: it.text},
-          it.label ?? it.text));
+          it.label ?? it.text,
+        ),
+      );
     });
-    return element('div.sequence', {style: `--lanes: ${lanes.length || 1}`, tabindex: 0, role: 'group',
-                                    'aria-label': 'Sequence diagram', 'data-key': 'sequence'},
-        all.length > rowsShown && element('p.hint', {}, `The last ${rowsShown} of ${all.length} events.`),
-        element('div.lanes', {}, lanes.map(lane => parseLane(lane)).map(it =>
-            element('p', {}, element('b', {}, it.name), element('small', {}, it.detail)))),
-        element('ol', {}, rows));
+    return element(
+      'div.sequence',
+      {
+        style: `--lanes: ${lanes.length || 1}`,
+        tabindex: 0,
+        role: 'group',
+        'aria-label': 'Sequence diagram',
+        'data-key': 'sequence',
+      },
+      all.length > rowsShown &&
+        element('p.hint', {}, `The last ${rowsShown} of ${all.length} events.`),
+      element(
+        'div.lanes',
+        {},
+        lanes
+          .map(lane => parseLane(lane))
+          .map(it => element('p', {}, element('b', {}, it.name), element('small', {}, it.detail))),
+      ),
+      element('ol', {}, rows),
+    );
   }
 
   return {draw, parseLane};

@@ -42,6 +42,10 @@ std::string step_title(const Step& step) {
   return actor + std::string(step.verb->name) + (step.source.empty() ? "" : "  " + step.source);
 }
 
+std::string unchecked_text(int count) {
+  return fmt::format("{} propert{} not checked", count, count == 1 ? "y" : "ies");
+}
+
 std::string labelled(std::string_view label, const std::string& text) {
   return fmt::format("{}{:<10}{}", indent, label, text);
 }
@@ -228,6 +232,7 @@ void Report::property(const PropertyReport& property) {
     fail_variant("property " + property.name + ": " + text, property_lines_[property.name]);
   const bool is_broken = property.is_checked && property.broken;
   has_harm_ |= is_broken;
+  if (!property.is_checked) ++scenario_unchecked_;
   const Style held = property.is_checked ? Style::good : Style::plain;
   line(property.ok() && !is_broken ? held : Style::bad,
        fmt::format("     property  {}: {}", property.name, text));
@@ -281,7 +286,7 @@ void Report::end(std::uint64_t cluster_digest, Duration virtual_time) {
     line(Style::plain, "     skipped  " + *skip_reason);
   } else if (has_harm_) {
     ++harmful_variants_;
-    line(Style::bad, "     HARM, as the scenario expects,  " + time);
+    line(Style::bad, "     HARM, as the scenario expects, " + time);
   } else {
     line(Style::good, "     green  " + time);
   }
@@ -294,6 +299,8 @@ void Report::end_scenario(const Scenario& scenario) {
   if (!failures_.empty()) verdict = "RED  ";
   std::vector<std::string> causes = std::exchange(failures_, {});
   for (std::string& it : std::exchange(skips_, {})) causes.push_back(std::move(it));
+  if (scenario_unchecked_ > 0) causes.push_back(unchecked_text(scenario_unchecked_));
+  unchecked_ += std::exchange(scenario_unchecked_, 0);
   if (mode_ == ReportMode::quiet)
     write_(escape_controls(fmt::format("{}  {}  {} variant{}{}{}", verdict, scenario.file,
                                        scenario_variants_, scenario_variants_ == 1 ? "" : "s",
@@ -309,6 +316,7 @@ bool Report::summary() {
   if (skipped_variants_ > 0)
     result = fmt::format("{} green, {} red, {} skipped", confirmed_variants(), failed_variants_,
                          skipped_variants_);
+  if (unchecked_ > 0) result += ", " + unchecked_text(unchecked_);
   const std::string text =
       fmt::format("{} scenario{} ({} variant{}), {}\n", scenarios_, scenarios_ == 1 ? "" : "s",
                   variants_, variants_ == 1 ? "" : "s", result);
@@ -317,6 +325,7 @@ bool Report::summary() {
             {"variants", variants_},
             {"failed", failed_variants_},
             {"skipped", skipped_variants_},
+            {"unchecked", unchecked_},
             {"digest", digest},
             {"ok", ok}});
   if (harmful_variants_ > 0)

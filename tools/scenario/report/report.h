@@ -114,10 +114,13 @@ class Report {
   std::map<std::string, int> property_lines_;
   // Of the current scenario, for its line in quiet mode.
   std::vector<std::string> failures_, skips_;
+  int scenario_unchecked_ = 0;
+  int scenario_variants_ = 0;
+  // Of the whole run.
+  int unchecked_ = 0;  // properties
   int scenarios_ = 0;
   int variants_ = 0;
   int failed_variants_ = 0;
-  int scenario_variants_ = 0;
   int skipped_variants_ = 0;
   int harmful_variants_ = 0;
 };

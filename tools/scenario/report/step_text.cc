@@ -73,9 +73,13 @@ std::string result_text(const Answer& answer) {
       parts.back() += " (-1: no committed offset)";
   }
   if (parts.empty()) return "no error";
-  const bool is_raw = answer.values.find("aborted") != nullptr;
-  return (is_raw ? "raw response, before the client filters it: " : "") +
-         fencepost::join(parts, ", ");
+  std::string lead;
+  if (answer.values.find("aborted") != nullptr)
+    lead = "raw response, before the client filters it: ";
+  // These values alone would not tell that a write or a commit succeeded.
+  const std::string& first = answer.values.entries.front().key;
+  if (first == "offset" || first == "producer_id") lead = "no error; ";
+  return lead + fencepost::join(parts, ", ");
 }
 
 std::string expected_text(const Outcome& outcome) {

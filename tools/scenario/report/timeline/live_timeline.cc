@@ -61,7 +61,12 @@ class LiveTimeline : public minibroker::server::TimelineSource {
 
   void add(TimelineEvent event) {
     const Instant now = cluster_->world().now();
-    if (event.kind == TimelineEvent::Kind::request && event.lane.starts_with("client:")) end_step();
+    // A waiting Fetch is recorded when a write wakes it, and belongs to the step of that write.
+    const bool is_woken = event.label == "Fetch" && now == last_write_;
+    if (event.kind == TimelineEvent::Kind::log) last_write_ = now;
+    if (event.kind == TimelineEvent::Kind::request && event.lane.starts_with("client:") &&
+        !is_woken)
+      end_step();
     if (now - step_start_ > milliseconds(100)) end_step();
     // A message is recorded after all earlier changes, so the cluster is as the steps describe it.
     if (events_.empty() && event.is_message() && segments_.back().bytes > bytes_max_ / 2)
@@ -91,7 +96,7 @@ class LiveTimeline : public minibroker::server::TimelineSource {
   std::optional<TimelineRecorder> recorder_;
   std::vector<TimelineEvent> events_;  // of the step that has not ended
   std::deque<Segment> segments_;
-  Instant start_, step_start_;
+  Instant start_, step_start_, last_write_;
   std::int64_t newest_ = 0;
   std::int64_t restart_ = 0;  // the last step of the previous cluster
 };

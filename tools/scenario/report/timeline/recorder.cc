@@ -19,8 +19,10 @@ void TimelineRecorder::on_message(const minibroker::sim::Message& message,
     messages_.on_response(message, delivery);
 }
 
+// A crash follows the writes before it, but a fenced broker explains the elections that it causes.
 void TimelineRecorder::on_event(const std::string& text) {
-  emit_after_changes({.kind = TimelineEvent::Kind::notice, .text = text});
+  state_.scan_logs();
+  sink_({.kind = TimelineEvent::Kind::notice, .text = text});
 }
 
 void TimelineRecorder::emit_after_changes(TimelineEvent event) {

@@ -63,7 +63,8 @@ void StateRecorder::scan_brokers() {
           .label = fmt::format("Broker {} {}", it.id, state),
           .text = fmt::format("Broker {} is {}.", it.id, state),
           .key = std::to_string(it.id),
-          .value = state});
+          .value = state,
+          .is_minor = it.state != minibroker::NodeState::up});
   }
 }
 

@@ -18,12 +18,12 @@ class StateRecorder {
 
   // The first scan reports the whole state, without labels.
   void scan();
+  void scan_logs();
 
  private:
   void scan_brokers();
   void scan_partitions();
   void scan_partition(const TopicPartition& partition);
-  void scan_logs();
   void scan_groups();
   int group_coordinator(const std::string& group_id) const;
   void emit(TimelineEvent event);
