@@ -2,6 +2,7 @@
 /* global Fencepost */
 'use strict';
 
+/** @typedef {ReturnType<typeof Fencepost.history.create>} FpHistory */
 /** @typedef {{state: FpState, before: FpState, history: FpHistory, level: number,
  *     showsFlush?: boolean}} FpScene */
 
@@ -134,6 +135,21 @@ Fencepost.cluster = (() => {
     );
   }
 
+  /**
+   * Whether drawing this follower would only repeat a long log of its leader.
+   * @param {FpScene} scene @param {string} name @param {FpPartition} partition @param {number} id
+   */
+  function repeatsLeader(scene, name, {leader, in_sync}, id) {
+    if (scene.showsFlush || id === leader || !in_sync.includes(id)) return false;
+    const [own, leading] = [id, leader].map(it =>
+      tail(scene.state.log.get(`${name}:${it}`), batchesShown).map(batch => ({
+        ...batch,
+        previous: 0,
+      })),
+    );
+    return own.length > 3 && JSON.stringify(own) === JSON.stringify(leading);
+  }
+
   /** @param {FpScene} scene @param {string} name @param {FpPartition} partition */
   function drawPartition(scene, name, partition) {
     const old = scene.before.partition.get(name) ?? partition;
@@ -170,7 +186,9 @@ Fencepost.cluster = (() => {
               element('span.tag', {}, partition.in_sync.includes(id) ? 'in ISR' : 'not in ISR'),
               brokerStatus(scene, id),
             ),
-          drawReplicaLog(scene, name, id, id === partition.leader && !brokerStatus(scene, id)),
+          repeatsLeader(scene, name, partition, id)
+            ? element('p.more', {}, 'the same batches as the leader')
+            : drawReplicaLog(scene, name, id, id === partition.leader && !brokerStatus(scene, id)),
         ),
       ),
     );

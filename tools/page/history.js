@@ -135,5 +135,3 @@ Fencepost.history = (() => {
 
   return {create, tail, lastUpTo};
 })();
-
-/** @typedef {ReturnType<typeof Fencepost.history.create>} FpHistory */
