@@ -29,6 +29,12 @@ require() {
 
 is_listening() { (: > "/dev/tcp/127.0.0.1/$1") 2> /dev/null; }
 
+# Before 3.0 a broker responds, but does not offer ListTransactions.
+is_responding() {
+  local output
+  output=$("$fencepost" txn list --bootstrap "127.0.0.1:$1" 2>&1) || [[ $output == *"not offer"* ]]
+}
+
 # start_server PORT COMMAND...: returns when the server responds to requests.
 start_server() {
   local port=$1 deadline=$((SECONDS + 180))
@@ -38,7 +44,7 @@ start_server() {
   fi
   "${@:2}" &
   servers+=($!)
-  until is_listening "$port" && "$fencepost" txn list --bootstrap "127.0.0.1:$port" &> /dev/null; do
+  until is_listening "$port" && is_responding "$port"; do
     if ! kill -0 "${servers[-1]}" 2> /dev/null || [ $SECONDS -ge $deadline ]; then
       echo "the server did not start: ${*:2}" >&2
       [ ! -d "$work/kafka-$port" ] || tail -n 20 "$work/kafka-$port"/*.log >&2
@@ -52,7 +58,9 @@ start_server() {
 start_kafka() {
   require java mvn
   tests/real-kafka/get "$1" > /dev/null || exit 1
-  start_server "$2" tests/real-kafka/start "$1" "$2" "$work/kafka-$2" "${@:3}"
+  local launcher=start
+  [[ $1 != 2.* ]] || launcher=start-zookeeper
+  start_server "$2" "tests/real-kafka/$launcher" "$1" "$2" "$work/kafka-$2" "${@:3}"
 }
 
 # start_fencepost PORT [ARGUMENT...]: the arguments are those of `fencepost serve`.

@@ -128,6 +128,7 @@ void print_json(const Outcome& outcome) {
                             {"equalPrograms", outcome.equal_programs},
                             {"answers", outcome.answers()},
                             {"equalAnswers", outcome.equal_answers()}};
+  summary["differingSeeds"] = outcome.differing_seeds;
   summary["offers"] = nlohmann::json::array();
   for (const conform::OfferDifference& it : outcome.offers)
     summary["offers"].push_back(
@@ -157,6 +158,8 @@ void print_text(const Outcome& outcome, const conform::Names& names) {
                protocol::to_string(step.api), step.version, difference.step, names.one,
                escape_controls(difference.one), names.other, escape_controls(difference.other));
   }
+  if (!outcome.differing_seeds.empty())
+    fmt::print("\nseeds that differ: {}\n", fmt::join(outcome.differing_seeds, " "));
   fmt::print("\n{} of {} programs equal to the end; {} of {} answers equal\n",
              outcome.equal_programs, outcome.programs, outcome.equal_answers(), outcome.answers());
 }
@@ -270,6 +273,9 @@ void add_conform(CLI::App& app, int& exit_code) {
   conform->add_option("--steps", options->match.steps, "Number of steps per program")
       ->check(CLI::PositiveNumber)
       ->capture_default_str();
+  conform->add_flag_callback(
+      "--no-shrink", [options] { options->match.shrink_plays_max = 0; },
+      "Report a differing program without shortening it");
   conform->add_option("--replay", options->replay_file, "Replay the program in this file");
   conform->add_option("--out", options->output_file,
                       "Write the shortest differing program to this file");

@@ -30,6 +30,7 @@ class Match {
       ++outcome_.equal_programs;
       return;
     }
+    outcome_.differing_seeds.push_back(program.seed);
     keep(program, std::move(played));
   }
 

@@ -38,6 +38,7 @@ struct Outcome {
   std::vector<Found> found;  // the shortest first
   std::string unsent;        // a request of a program that cannot be written: a mistake of ours
   bool is_interrupted = false;
+  std::vector<std::uint64_t> differing_seeds;
 
   int answers() const;
   int equal_answers() const;

@@ -1,5 +1,6 @@
 #include "tools/conform/play.h"
 
+#include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
 
@@ -95,7 +96,7 @@ class Play {
       for (Player& player : players_) player.make_sure_it_waits(step);
     }
     if (answers[0])
-      for (Player& player : players_) player.settle(step);
+      for (Player& player : players_) settle(player, step);
     keep_pace(began);
     look_at_waiting();
   }
@@ -111,6 +112,15 @@ class Play {
     answers[1 - first_] = second.take(connection, patience);
     if (answers[1 - first_] && !answers[first_]) answers[first_] = first.take(connection, lag_max);
     return answers;
+  }
+
+  void settle(Player& player, const Step& step) const {
+    using protocol::ApiKey;
+    player.settle(step);
+    // The group coordinator learns of new partitions later than their leader does.
+    if ((step.api == ApiKey::create_topics || step.api == ApiKey::create_partitions) &&
+        std::ranges::count(program_.steps, ApiKey::consumer_group_heartbeat, &Step::api) > 0)
+      player.settle_metadata(step);
   }
 
   // A loaded broker may still be busy after the usual retries, when the other side is done.

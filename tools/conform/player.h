@@ -46,6 +46,8 @@ class Player {
   // Waits until the cluster has done what the step just taken has asked for: markers are written,
   // new topics have leaders, a configuration has arrived.
   void settle(const Step& step);
+  // Waits until every part of the broker has applied the metadata change of the step just taken.
+  void settle_metadata(const Step& step);
 
  private:
   struct Asking;
@@ -55,7 +57,6 @@ class Player {
   // One request of our own, outside of the program. Discarded when there is no answer.
   nlohmann::json ask_quietly(Step step);
   void wait_until(const std::function<bool()>& is_settled);
-  void settle_metadata(const Step& step);
   void settle_transaction(const Step& step);
   void settle_topics(const Step& step);
   bool has_leaders(const std::string& topic, std::size_t partition_count);
