@@ -71,7 +71,7 @@ constexpr std::array api_rows{
     ApiRow{ApiKey::alter_client_quotas,            { 1,  1,  1,  1,  1,  1,  1,  1,  1,  1,  1}},
     ApiRow{ApiKey::describe_user_scram_credentials,{ 0,  0,  0,  0,  0,  0,  0,  0,  0,  0,  0}},
     ApiRow{ApiKey::alter_user_scram_credentials,   { 0,  0,  0,  0,  0,  0,  0,  0,  0,  0,  0}},
-    ApiRow{ApiKey::describe_quorum,                { 0,  1,  1,  1,  1,  2,  2,  2,  2,  2,  2}},
+    ApiRow{ApiKey::describe_quorum,                {-1,  1,  1,  1,  1,  2,  2,  2,  2,  2,  2}},
     ApiRow{ApiKey::update_features,                { 0,  1,  1,  1,  1,  1,  2,  2,  2,  2,  2}},
     ApiRow{ApiKey::describe_cluster,               { 0,  0,  0,  1,  1,  1,  2,  2,  2,  2,  2}},
     ApiRow{ApiKey::describe_producers,             { 0,  0,  0,  0,  0,  0,  0,  0,  0,  0,  0}},

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "minibroker/behaviours.h"
 #include "minibroker/broker/broker.h"
 #include "minibroker/handlers/handlers.h"
 #include "protocol/messages/add_partitions_to_txn.h"
@@ -106,7 +107,8 @@ void Broker::send_markers(Turn& turn, std::vector<transaction::MarkerRequest> ma
       }
       transaction::MarkerResult result =
           result_of(marker, partition, ErrorCode::not_leader_or_follower);
-      result.is_partition_deleted = image == nullptr;
+      result.is_partition_deleted =
+          image == nullptr || era().has(behaviour::drops_markers_without_leader);
       transactions_.on_marker_result(result, turn.now);
     }
     marker.partitions.clear();

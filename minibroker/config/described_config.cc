@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "minibroker/behaviours.h"
 #include "minibroker/config/configuration.h"
 #include "minibroker/config/topic_configuration.h"
 
@@ -179,11 +180,14 @@ std::vector<DescribedConfig> describe_group(const ControllerView& controller, in
                                             const std::string& group_id) {
   std::vector<DescribedConfig> configs;
   for (const ConfigKey& key : group_config_keys()) {
+    if (!key.is_of(controller.settings().era)) continue;
     std::vector<ConfigSynonym> synonyms;
     add_if_set(controller.config_of(ConfigResource::group, group_id), std::string(key.name),
                ConfigSource::group, synonyms);
     std::ranges::move(broker_synonyms(controller, broker_id, broker_key_of_group(key.name)),
                       std::back_inserter(synonyms));
+    if (!controller.settings().era.has(behaviour::names_broker_synonyms_of_groups))
+      for (ConfigSynonym& synonym : synonyms) synonym.name = key.name;
     if (synonyms.empty())
       synonyms = {{std::string(key.name), key.default_value, ConfigSource::default_config}};
     configs.push_back(make(key, std::move(synonyms)));

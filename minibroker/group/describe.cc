@@ -1,6 +1,7 @@
 // DescribeGroups and ListGroups.
 #include <algorithm>
 
+#include "minibroker/behaviours.h"
 #include "minibroker/group/admin.h"
 #include "minibroker/security/acl.h"
 #include "protocol/base/text.h"
@@ -20,9 +21,10 @@ constexpr const char* consumer_group_type = "consumer";
 constexpr const char* unknown_group_state = "Dead";
 
 // A filter that names nothing lets everything pass.
-bool passes(const std::vector<std::string>& filter, std::string_view value) {
+bool passes(const std::vector<std::string>& filter, std::string_view value, const Era& era) {
+  const bool ignores_case = era.has(behaviour::ignores_case_in_state_filter);
   return filter.empty() || std::any_of(filter.begin(), filter.end(), [&](const auto& it) {
-           return lower_case(it) == lower_case(value);
+           return ignores_case ? lower_case(it) == lower_case(value) : it == value;
          });
 }
 
@@ -49,7 +51,8 @@ DescribeGroupsResponse::DescribedGroup GroupAdmin::describe(const std::string& g
   if (described.error_code != ErrorCode::none) return described;
   const Group* group = store_.find_group(group_id);
   const bool is_consumer_group = group != nullptr && group->consumer.has_value();
-  if (group == nullptr || is_consumer_group) {
+  if (group == nullptr || is_consumer_group ||
+      store_.shards.at(store_.partition_of(group_id)).unwritten_groups.contains(group_id)) {
     described.group_state = unknown_group_state;
     if (api_version >= first_description_with_group_id_not_found) {
       described.error_code = ErrorCode::group_id_not_found;
@@ -86,13 +89,14 @@ void GroupAdmin::list_groups(const RequestContext& context, const ListGroupsRequ
   for (const auto& [partition, shard] : store_.shards) {
     if (shard.is_loading) response.error_code = ErrorCode::coordinator_load_in_progress;
     for (const auto& [group_id, group] : shard.groups) {
-      if (group.is_deleted) continue;
+      if (group.is_deleted || shard.unwritten_groups.contains(group_id)) continue;
       const ClassicGroup& classic = group.classic;
       const bool is_consumer = group.consumer.has_value();
       const std::string_view state =
           is_consumer ? to_string(group.consumer->state()) : to_string(classic.state());
       const char* type = is_consumer ? consumer_group_type : classic_group_type;
-      if (!passes(states, state) || !passes(request.types_filter, type)) continue;
+      if (!passes(states, state, store_.era) || !passes(request.types_filter, type, store_.era))
+        continue;
       ListGroupsResponse::ListedGroup& listed = by_id[group_id];
       listed.group_id = group_id;
       listed.protocol_type =

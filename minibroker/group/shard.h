@@ -73,6 +73,8 @@ struct Shard {
   bool is_loading = false;
   std::map<std::string, Group> groups;
   std::optional<Instant> next_expiration_check;  // nothing while there is no group
+  // Created without a record. They are not listed or described until the next write here.
+  std::set<std::string> unwritten_groups = {};
 };
 
 // ---- why a record was written: what its outcome decides

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "minibroker/behaviours.h"
 #include "minibroker/broker/internal_topics.h"
 #include "minibroker/broker/log_errors.h"
 #include "minibroker/group/group_log.h"
@@ -84,6 +85,12 @@ bool GroupStore::is_unused(const Group& group) const {
          group.offsets.is_empty() && !has_write_in_flight(group.classic.group_id());
 }
 
+void GroupStore::note_rejected_commit(const std::string& group_id, Instant now) {
+  if (!era.has(behaviour::rejected_commit_creates_group) || find_group(group_id) != nullptr) return;
+  get_or_create_group(group_id, now);
+  shards.at(partition_of(group_id)).unwritten_groups.insert(group_id);
+}
+
 void GroupStore::forget_if_unused(const std::string& group_id) {
   const Group* group = find_group(group_id);
   if (group != nullptr && is_unused(*group))
@@ -92,6 +99,8 @@ void GroupStore::forget_if_unused(const std::string& group_id) {
 
 void GroupStore::write(PendingWrite pending, std::vector<protocol::NewRecord> records,
                        Instant now) {
+  if (const auto shard = shards.find(pending.partition); shard != shards.end())
+    shard->second.unwritten_groups.clear();
   LogWrite log_write;
   log_write.id = ++last_id;
   log_write.partition = {consumer_offsets_topic, pending.partition};

@@ -36,6 +36,8 @@ struct GroupStore {
   const Group* find_readable_group(const std::string& group_id) const;
   // The group, created as a simple one if it is unknown. Its partition must be loaded.
   Group& get_or_create_group(const std::string& group_id, Instant now);
+  // For a commit that was valid, but had no offset left to write.
+  void note_rejected_commit(const std::string& group_id, Instant now);
   // Nothing else refers to the group: no member, no offset, no write on its way.
   bool is_unused(const Group& group) const;
   void forget_if_unused(const std::string& group_id);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "minibroker/behaviours.h"
 #include "minibroker/config/topic_configuration.h"
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/config_resources.h"
@@ -81,9 +82,12 @@ ControllerAnswer apply(const Alteration& alteration, const Era& era, ConfigMap& 
       case ChangeKind::append:
       case ChangeKind::subtract: {
         const char* what = kind_of(change) == ChangeKind::append ? "append" : "subtract";
+        const bool is_list = key != nullptr && key->type == ConfigType::list;
+        if (!is_list && era.has(behaviour::uses_zookeeper))
+          return {key == nullptr ? ErrorCode::unknown_server_error : ErrorCode::invalid_request,
+                  change.name + " is not a list."};
         if (key == nullptr && alteration.resource() == ConfigResource::broker)
           return invalid_config("Unknown config name: " + change.name);
-        const bool is_list = key != nullptr && key->type == ConfigType::list;
         if (!is_list && alteration.resource() == ConfigResource::broker)
           return invalid_config("Config value " + std::string(what) +
                                 " is not allowed for config key: " + change.name);
@@ -235,9 +239,26 @@ ControllerAnswer check_logger(const Alteration& alteration) {
 
 // ---- what the controller looks at
 
+ControllerAnswer check_topic_with_zookeeper(const Broker& broker, const Turn& turn,
+                                            const std::string& topic, const ConfigMap& config) {
+  if (turn.controller.find_topic(topic) == nullptr)
+    return {ErrorCode::unknown_topic_or_partition, "The topic '" + topic + "' does not exist."};
+  const std::optional<std::string> problem = topic_config_problem(config, broker.settings());
+  if (!problem) return {};
+  bool has_bad_value = false;
+  for (const auto& [name, value] : config) {
+    const ConfigKey* key = find_config_key(topic_config_keys(), name, broker.era());
+    if (key == nullptr) return invalid_config(*problem);
+    has_bad_value = has_bad_value || config_value_problem(*key, value).has_value();
+  }
+  return has_bad_value ? invalid_request(*problem) : invalid_config(*problem);
+}
+
 // A wrong value is said before that the topic is not there.
 ControllerAnswer check_topic(const Broker& broker, const Turn& turn, const std::string& topic,
                              const ConfigMap& config) {
+  if (broker.era().has(behaviour::uses_zookeeper))
+    return check_topic_with_zookeeper(broker, turn, topic, config);
   if (topic.empty()) return invalid_request("Default topic resources are not allowed.");
   if (auto problem = topic_name_problem(topic))
     return {ErrorCode::invalid_topic_exception, *problem};
@@ -299,6 +320,9 @@ ControllerAnswer check_shape(const Alteration& alteration, const Era& era) {
     return !change.value && kind_of(change) != ChangeKind::remove;
   });
   if (!nulls.empty()) return invalid_request("Null value not supported for : " + join(nulls, ", "));
+  if (era.has(behaviour::uses_zookeeper) && alteration.resource() == ConfigResource::topic &&
+      alteration.name.empty() && !alteration.is_whole)
+    return invalid_request("The topic name is empty.");
   if (is_alterable(alteration, era)) return {};
   return invalid_request("Unknown resource type " + std::to_string(alteration.type));
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "minibroker/behaviours.h"
 #include "minibroker/broker/internal_topics.h"
 #include "minibroker/config/described_config.h"
 #include "minibroker/config/topic_configuration.h"
@@ -89,6 +90,23 @@ ControllerAnswer check_authorization(const Turn& turn, const RequestContext& con
   return {ErrorCode::topic_authorization_failed, "Authorization failed."};
 }
 
+// With ZooKeeper, the broker places the replicas before it looks at the name and the settings.
+ControllerAnswer check_with_zookeeper(const Broker& broker, Turn& turn, const Creatable& topic) {
+  ControllerAnswer answer = turn.controller.check_new_name(topic.name);
+  if (answer.error == ErrorCode::topic_already_exists) return answer;
+  if (topic.assignments.empty()) {
+    const NewTopic wanted = to_new_topic(topic, broker.settings());
+    if (wanted.partition_count < 1)
+      return {ErrorCode::invalid_partitions, "A topic needs at least one partition."};
+    if (wanted.replication_factor < 1 ||
+        std::cmp_greater(wanted.replication_factor, turn.controller.brokers().size()))
+      return {ErrorCode::invalid_replication_factor,
+              "The replication factor must be between 1 and the number of live brokers."};
+  }
+  if (answer.error == ErrorCode::none) answer = check_assignments(topic);
+  return answer.error == ErrorCode::none ? check_configs(topic, broker.settings()) : answer;
+}
+
 // What is looked at before the controller decides.
 ControllerAnswer check(const Broker& broker, Turn& turn, const RequestContext& context,
                        const Creatable& topic, const std::vector<Creatable>& all) {
@@ -98,6 +116,8 @@ ControllerAnswer check(const Broker& broker, Turn& turn, const RequestContext& c
     return {ErrorCode::invalid_request,
             "Creation of internal topic " + topic.name + " is prohibited."};
   ControllerAnswer answer = check_authorization(turn, context, topic);
+  if (answer.error == ErrorCode::none && broker.era().has(behaviour::uses_zookeeper))
+    return check_with_zookeeper(broker, turn, topic);
   if (answer.error == ErrorCode::none) answer = turn.controller.check_new_name(topic.name);
   if (answer.error == ErrorCode::none) answer = check_configs(topic, broker.settings());
   return answer.error == ErrorCode::none ? check_assignments(topic) : answer;
@@ -125,6 +145,14 @@ void describe(const Broker& broker, const Turn& turn, const TopicImage& image, C
     described.value = config.value;
     described.config_source = static_cast<std::int8_t>(config.source);
   }
+  if (!broker.era().has(behaviour::lists_internal_topic_configs)) return;
+  for (const char* name :
+       {"local.retention.bytes", "local.retention.ms", "remote.storage.enable"}) {
+    auto& described = out.configs->emplace_back();
+    described.name = name;
+    described.value = find_config_key(topic_config_keys(), name, Era())->default_value;
+    described.config_source = static_cast<std::int8_t>(ConfigSource::default_config);
+  }
 }
 
 // One topic of the request, as it was asked for.
@@ -137,6 +165,7 @@ ControllerAnswer create(Broker& broker, Turn& turn, const RequestContext& contex
   answer = turn.controller.create_topic(to_new_topic(topic, broker.settings()),
                                         request.validate_only, &image, quota);
   if (answer.error != ErrorCode::none) return answer;
+  if (request.validate_only && broker.era().has(behaviour::uses_zookeeper)) image.id = {};
   if (allows_topic(turn, context, Operation::describe_configs, topic.name)) {
     describe(broker, turn, image, out);
   } else {
@@ -319,22 +348,25 @@ void delete_topics(Broker& broker, Turn& turn, const RequestContext& context,
                    const DeleteTopicsRequest& request) {
   turn.controller.catch_up();
   quota::MutationQuota quota = mutation_quota(turn, context, 5);
-  std::vector<TopicDeletion> deletions = deletions_of(request);
+  // With ZooKeeper a topic may be listed twice, and a name is answered without its id.
+  const bool is_zookeeper = broker.era().has(behaviour::uses_zookeeper);
+  std::vector<TopicDeletion> deletions = is_zookeeper ? asked_for(request) : deletions_of(request);
   if (is_deletion_disabled(turn, broker.id())) {
     deletions = asked_for(request);
     refuse_deletions(context, deletions);
   }
   for (TopicDeletion& deletion : deletions)
     if (!is_refused(deletion)) deletion.refused = look_up(turn, context, deletion);
-  refuse_named_and_identified(deletions);
+  if (!is_zookeeper) refuse_named_and_identified(deletions);
   DeleteTopicsResponse response;
   for (TopicDeletion& deletion : deletions) {
-    const ControllerAnswer answer = is_refused(deletion)
-                                        ? deletion.refused
-                                        : turn.controller.delete_topic(*deletion.name, quota);
+    const ControllerAnswer answer =
+        is_refused(deletion) || turn.controller.find_topic(deletion.id) == nullptr
+            ? deletion.refused
+            : turn.controller.delete_topic(*deletion.name, quota);
     auto& result = response.responses.emplace_back();
     result.name = std::move(deletion.name);
-    result.topic_id = deletion.id;
+    if (deletion.is_by_id || !is_zookeeper) result.topic_id = deletion.id;
     set_answer(result, answer);
   }
   response.throttle_time_ms = throttle_mutations(broker, turn, context, quota);

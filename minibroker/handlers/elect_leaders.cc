@@ -1,6 +1,7 @@
 // ElectLeaders: the preferred replica, or any, becomes the leader; the controller decides.
 #include <algorithm>
 
+#include "minibroker/behaviours.h"
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/handlers.h"
 
@@ -60,7 +61,9 @@ void elect_leaders(Broker& broker, Turn& turn, const RequestContext& context,
   ElectLeadersResponse response;
   const std::int8_t type = request.election_type;
   const bool is_known = type == preferred_election || type == unclean_election;
-  const ControllerAnswer unknown_type{ErrorCode::invalid_request,
+  const ControllerAnswer unknown_type{broker.era().has(behaviour::uses_zookeeper)
+                                          ? ErrorCode::unknown_server_error
+                                          : ErrorCode::invalid_request,
                                       "Unknown election type " + std::to_string(type)};
   if (!is_known) response.error_code = unknown_type.error;
   const Election kind = type == unclean_election ? Election::unclean : Election::preferred;

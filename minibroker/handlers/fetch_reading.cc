@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "minibroker/behaviours.h"
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/partition_checks.h"
 
@@ -34,6 +35,9 @@ struct FetchReader {
   FetchReading out = {};
 
   bool is_follower() const { return replica_id >= 0; }
+  bool is_unknown_follower(const Replica& replica) const {
+    return is_follower() && !replica.followers.contains(replica_id);
+  }
   std::int64_t limit_of(const PartitionLog& log) const {
     if (!is_consumer(replica_id)) return log.log_end_offset();
     return is_committed_only ? log.last_stable_offset() : log.high_watermark();
@@ -81,8 +85,8 @@ Replica* find_replica(FetchReader& reader, const FetchTarget& target, ErrorCode&
   if (error == ErrorCode::none && reader.has_to_lead && replica->leader_id != reader.broker.id())
     error = ErrorCode::not_leader_or_follower;
   // Somebody who follows no replica of this partition has not heard of its newest leader either.
-  if (error == ErrorCode::none && reader.is_follower() &&
-      !replica->followers.contains(reader.replica_id))
+  if (error == ErrorCode::none && reader.is_unknown_follower(*replica) &&
+      reader.broker.era().has(behaviour::rejects_unknown_followers))
     error = given_epoch(target.wanted) < 0 ? ErrorCode::not_leader_or_follower
                                            : ErrorCode::unknown_leader_epoch;
   return error == ErrorCode::none ? replica : nullptr;
@@ -154,7 +158,8 @@ Answer read_partition(FetchReader& reader, const FetchTarget& target) {
     error = ErrorCode::offset_out_of_range;
   if (error != ErrorCode::none) {
     answer = refuse(wanted.partition, error);
-    if (reader.is_follower()) answer.log_start_offset = log.log_start_offset();
+    if (replica->followers.contains(reader.replica_id))
+      answer.log_start_offset = log.log_start_offset();
     return answer;
   }
   if (is_diverging)
@@ -162,6 +167,7 @@ Answer read_partition(FetchReader& reader, const FetchTarget& target) {
   else
     error = read_records(reader, log, wanted, answer);
   if (error != ErrorCode::none) return refuse(wanted.partition, error);
+  if (reader.is_unknown_follower(*replica)) answer.records = Records{};
   answer.high_watermark = log.high_watermark();
   answer.last_stable_offset = log.last_stable_offset();
   answer.log_start_offset = log.log_start_offset();
@@ -207,7 +213,8 @@ FetchReading read_for_fetch(Broker& broker, Turn& turn, const FetchOperation& op
                                 : check_exists(turn, operation.request, target);
     if (error != ErrorCode::none) {
       missing.push_back({target.topic, target.topic_id, refuse(target.wanted.partition, error)});
-      missing.back().data.aborted_transactions.emplace();
+      if (broker.era().has(behaviour::lists_aborted_for_missing_partition))
+        missing.back().data.aborted_transactions.emplace();
       continue;
     }
     Answer answer = read_partition(reader, target);

@@ -2,6 +2,7 @@
 // watermark, read_committed the last stable offset.
 #include <algorithm>
 
+#include "minibroker/behaviours.h"
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/handlers.h"
 #include "minibroker/handlers/partition_checks.h"
@@ -38,6 +39,10 @@ int version_min_of(std::int64_t timestamp) {
     default:
       return 0;
   }
+}
+
+bool is_known_in(int version, std::int64_t timestamp) {
+  return timestamp >= earliest_pending_upload_timestamp && version >= version_min_of(timestamp);
 }
 
 std::int64_t limit_of(const PartitionLog& log, const ListOffsetsRequest& request) {
@@ -100,8 +105,8 @@ FoundOffset answer_one(Broker& broker, Turn& turn, const RequestContext& context
     answer.error_code = ErrorCode::topic_authorization_failed;
     return answer;
   }
-  if (wanted.timestamp < earliest_pending_upload_timestamp ||
-      context.api_version < version_min_of(wanted.timestamp)) {
+  if (!is_known_in(context.api_version, wanted.timestamp) &&
+      broker.era().has(behaviour::rejects_unknown_special_timestamps)) {
     answer.error_code = ErrorCode::unsupported_version;
     return answer;
   }
@@ -111,7 +116,9 @@ FoundOffset answer_one(Broker& broker, Turn& turn, const RequestContext& context
                              answer.error_code)
           : find_leader(broker, turn, partition, wanted.current_leader_epoch, answer.error_code);
   if (replica == nullptr) return answer;
-  look_up(*replica, wanted.timestamp, limit_of(replica->log, request),
+  const int newest_version = broker.era().versions_of(ApiKey::list_offsets).last;
+  look_up(*replica, is_known_in(newest_version, wanted.timestamp) ? wanted.timestamp : 0,
+          limit_of(replica->log, request),
           error_of_unknown_end(*replica, context, request.replica_id), answer);
   if (context.api_version < leader_epoch_version_min) answer.leader_epoch = -1;
   return answer;

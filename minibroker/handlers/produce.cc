@@ -2,6 +2,8 @@
 // 12 on, joining it), append, and the wait for replication.
 #include <algorithm>
 
+#include "minibroker/behaviours.h"
+#include "minibroker/broker/scala_order.h"
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/handlers.h"
 #include "minibroker/handlers/partition_checks.h"
@@ -24,6 +26,10 @@ using Task = ProduceOperation::Task;
 
 bool adds_partitions(const RequestContext& context) {
   return context.api_version >= 12;
+}
+
+bool is_valid_acks(int acks) {
+  return acks >= -1 && acks <= 1;
 }
 
 PartitionAnswer& answer_at(ProduceOperation& operation, const AnswerSlot& slot) {
@@ -152,15 +158,17 @@ bool has_transactional_batch(const ProduceRequest& request) {
 }
 
 // The transactional batches of a request have to be of one producer.
-ErrorCode take_producer(ProduceOperation& operation) {
+ErrorCode take_producer(ProduceOperation& operation, const Era& era) {
+  const bool checks_epoch = era.has(behaviour::rejects_mixed_epochs);
   for (const Task& task : operation.tasks) {
     const Result<RecordBatchView> batch = RecordBatchView::open(task.records);
     if (!is_of_transaction(batch)) continue;
     const RecordBatchHeader& header = batch->header();
     const bool is_other = operation.producer_id != no_producer_id &&
                           (operation.producer_id != header.producer_id ||
-                           operation.producer_epoch != header.producer_epoch);
-    if (is_other) return ErrorCode::invalid_producer_id_mapping;
+                           (checks_epoch && operation.producer_epoch != header.producer_epoch));
+    if (is_other && (checks_epoch || era.verifies_partitions))
+      return ErrorCode::invalid_producer_id_mapping;
     operation.producer_id = header.producer_id;
     operation.producer_epoch = header.producer_epoch;
   }
@@ -211,9 +219,8 @@ void append(Broker& broker, Turn& turn, OperationId id, ProduceOperation& operat
 
 void append_all(Broker& broker, Turn& turn, OperationId id) {
   ProduceOperation& operation = broker.produces().at(id);
-  const bool is_valid_acks = operation.acks >= -1 && operation.acks <= 1;
   for (const Task& task : operation.tasks) {
-    if (is_valid_acks)
+    if (is_valid_acks(operation.acks))
       append(broker, turn, id, operation, task);
     else
       refuse_task(operation, task, ErrorCode::invalid_required_acks);
@@ -267,6 +274,15 @@ void keep_good_tasks(ProduceOperation& operation, const std::vector<ErrorCode>& 
   operation.tasks = std::move(good);
 }
 
+// Where batches may differ in epoch, Kafka verifies them all with the epoch of the first one in a
+// Scala hash map. At least one task must need verification.
+std::int16_t epoch_to_verify(const std::vector<Task>& tasks) {
+  const auto first = std::ranges::min_element(tasks, {}, [](const Task& task) {
+    return std::pair(!task.needs_verification, scala_map_position(task.partition));
+  });
+  return RecordBatchView::open(first->records).value().header().producer_epoch;
+}
+
 void verify_partitions(Broker& broker, Turn& turn, OperationId id) {
   ProduceOperation& operation = broker.produces().at(id);
   std::vector<ErrorCode> errors;
@@ -279,6 +295,8 @@ void verify_partitions(Broker& broker, Turn& turn, OperationId id) {
     if (task.needs_verification) questions.push_back(task.partition);
   if (questions.empty()) return append_all(broker, turn, id);
   std::ranges::sort(questions);
+  if (!broker.era().has(behaviour::rejects_mixed_epochs))
+    operation.producer_epoch = epoch_to_verify(operation.tasks);
   const Broker::Verification question{operation.transactional_id, operation.producer_id,
                                       operation.producer_epoch, std::move(questions),
                                       !adds_partitions(operation.request)};
@@ -292,7 +310,7 @@ void begin(Broker& broker, Turn& turn, const RequestContext& context,
   ProduceOperation operation = open_operation(turn, context, request);
   if (has_null_records(request, operation)) return broker.leave_unanswered(context);
   operation.retry_until = turn.now + broker.settings().add_partitions_to_txn_retry_backoff_max;
-  ErrorCode error = take_producer(operation);
+  ErrorCode error = take_producer(operation, broker.era());
   const bool may_be_transactional =
       request.transactional_id &&
       allows_transactional_id(turn, context, Operation::write, *request.transactional_id);
@@ -304,7 +322,9 @@ void begin(Broker& broker, Turn& turn, const RequestContext& context,
   }
   const OperationId id = broker.next_operation();
   const bool may_need_verification =
-      request.transactional_id.has_value() && operation.producer_id != no_producer_id;
+      request.transactional_id.has_value() && operation.producer_id != no_producer_id &&
+      (is_valid_acks(request.acks) ||
+       !broker.era().has(behaviour::checks_acks_before_verification));
   broker.produces().emplace(id, std::move(operation));
   if (may_need_verification)
     verify_partitions(broker, turn, id);

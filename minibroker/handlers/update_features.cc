@@ -2,6 +2,7 @@
 // know version 2 make those that are good.
 #include <algorithm>
 
+#include "minibroker/behaviours.h"
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/handlers.h"
 
@@ -33,6 +34,9 @@ std::string problem_of(const Update& update, UpgradeType type, const Turn& turn)
   const std::vector<Feature> features = turn.controller.settings().era.features();
   const auto feature = std::ranges::find(features, update.feature, &Feature::name);
   const std::int16_t level = update.max_version_level;
+  if (feature == features.end() && level == 0 &&
+      turn.controller.settings().era.has(behaviour::disables_unknown_features))
+    return {};
   if (feature == features.end())
     return invalid + (level == 0 ? "Feature " + update.feature + " not found."
                                  : controller + " does not support this feature.");
@@ -84,7 +88,9 @@ void update_features(Broker& broker, Turn& turn, const RequestContext& context,
       continue;
     }
     ControllerAnswer answer;
-    if (!request.validate_only)
+    const bool is_known =
+        std::ranges::count(broker.era().features(), update.feature, &Feature::name) > 0;
+    if (is_known && !request.validate_only)
       answer = turn.controller.set_feature_level(update.feature, update.max_version_level);
     if (answer.error != ErrorCode::none) {
       response.error_code = answer.error;

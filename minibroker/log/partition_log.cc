@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "minibroker/behaviours.h"
 #include "minibroker/log/own_batches.h"
 
 namespace fencepost::minibroker {
@@ -106,7 +107,11 @@ ErrorCode PartitionLog::check_producer(const RecordBatchHeader& batch, AppendOri
   }
   if (epoch_error != ErrorCode::none) return epoch_error;
   if (origin == AppendOrigin::client && settings_.defect != Defect::sequence_unchecked) {
-    const ErrorCode error = check_sequence(entry, verifications_.find(batch.producer_id), batch);
+    std::optional<VerificationEntry> asked;
+    if (const VerificationEntry* found = verifications_.find(batch.producer_id)) asked = *found;
+    if (asked && !behaviour::demands_first_sequence_zero.holds_in(settings_.release_column))
+      asked->adds_partition = false;
+    const ErrorCode error = check_sequence(entry, asked ? &*asked : nullptr, batch);
     if (error != ErrorCode::none) return error;
   }
   return check_inside_transaction(entry, batch);

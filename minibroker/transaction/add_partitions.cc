@@ -1,6 +1,7 @@
 // AddPartitionsToTxn and AddOffsetsToTxn: what a transaction contains. Clients add one transaction
 // (versions 0-3); brokers ask for several at once (version 4 on), either to add the partitions of a
 // Produce (KIP-890 part 2) or only to verify that they were added (part 1).
+#include "minibroker/behaviours.h"
 #include "minibroker/handlers/partition_map.h"
 #include "minibroker/transaction/coordinator.h"
 
@@ -162,7 +163,9 @@ void TransactionCoordinator::verify_partitions(
       partition.partition_error_code = error;
       if (error == ErrorCode::none &&
           found.metadata->values().partitions.count({topic.name, partition.partition_index}) == 0)
-        partition.partition_error_code = ErrorCode::transaction_abortable;
+        partition.partition_error_code = era_.has(behaviour::has_transaction_abortable)
+                                             ? ErrorCode::transaction_abortable
+                                             : ErrorCode::invalid_txn_state;
     }
   }
 }

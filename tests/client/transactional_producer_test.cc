@@ -2,6 +2,7 @@
 // whatever is lost on the way, and each refusal becomes the right outcome.
 #include "client/transactional_producer.h"
 
+#include "client/configuration.h"
 #include "client/routing/response_error.h"
 #include "tests/simulated_cluster.h"
 
@@ -596,4 +597,23 @@ TEST_CASE("A batch buffer is reused only after its last reference is gone", "[cl
   held.reset();
   CHECK(pool.take(200).get() != address);
   CHECK(pool.take(100).get() == address);
+}
+
+TEST_CASE("A two-phase producer gets no timeout, or does not start", "[client][producer]") {
+  const bool is_offered = GENERATE(true, false);
+  minibroker::ClusterSettings settings = tests::settings_of("4.4");
+  settings.transaction_two_phase_commit_enable = true;
+  settings.unstable_api_versions_enable = is_offered;
+  tests::SimulatedCluster world(settings);
+  Configuration configuration;
+  REQUIRE(configuration.set("transactional.id=t").ok());
+  REQUIRE(configuration.set("transaction.two.phase.commit.enable=true").ok());
+  TransactionalProducer producer(world.world->io().get_executor(), world.client,
+                                 configuration.producer().value());
+  REQUIRE(world.run(producer.init()).ok() == is_offered);
+  if (!is_offered) return;
+  REQUIRE(world.run(producer.begin()).ok());
+  producer.append(state_2, record("k", "v"));
+  REQUIRE(world.run(producer.commit()).ok());
+  CHECK(world.brokers().transactions().at(0).timeout == milliseconds(2147483647));
 }

@@ -174,7 +174,7 @@ def main():
         ("a wrong value is refused with what would be right",
          lambda it: refused(it, 2, "an integer from 1 to", "-c", "num.partitions=none")),
         ("an unknown version is refused with the known ones",
-         lambda it: refused(it, 2, "2.8, 3.5, 3.9", "--as-version", "2.7")),
+         lambda it: refused(it, 2, "2.8, 3.5, 3.6", "--as-version", "2.7")),
         ("an unknown feature is refused",
          lambda it: refused(it, 2, "transaction.version", "--feature", "transaction.versions=1")),
         ("a feature level that the version does not have is refused with those it has",

@@ -5,6 +5,8 @@ minibroker_tests = files(
   'configuration_test.cc',
   'era_test.cc',
   'reading_test.cc',
+  'reassignment_test.cc',
+  'two_phase_commit_test.cc',
   'nodes_test.cc',
   'internal_topics_test.cc',
   'topics_test.cc',

@@ -67,6 +67,17 @@ class Topics : public ClusterFixture {
 
 }  // namespace
 
+TEST_CASE("The Metadata request that creates a topic does not describe it", "[topics]") {
+  const std::string release = GENERATE("2.8", "3.5", "4.4");
+  ClusterFixture world(settings_of(1, find_era(release).value()));
+  MetadataRequest request;
+  request.topics.emplace().emplace_back().name = "new";
+  CHECK(
+      world.call(1, request, 9).topics.at(0).error_code ==
+      (release == "2.8" ? ErrorCode::leader_not_available : ErrorCode::unknown_topic_or_partition));
+  CHECK(world.call(1, request, 9).topics.at(0).partitions.size() == 1);
+}
+
 TEST_CASE("A topic that is to be deleted twice is answered by what was asked for, and stays",
           "[minibroker][topics]") {
   Topics world;

@@ -6,6 +6,7 @@
 #include "minibroker/era.h"
 #include "tests/catch.h"
 #include "tests/effort.h"
+#include "tests/golden.h"
 #include "tests/live_cluster.h"
 #include "tools/conform/as_scenario.h"
 #include "tools/conform/clean_up.h"
@@ -59,6 +60,33 @@ Played play_once(Pair& pair, const Program& program) {
 }
 
 }  // namespace
+
+TEST_CASE("each era responds as its release did when it was recorded", "[tools][conform]") {
+  std::map<std::pair<std::string, std::string>, std::vector<golden::Row>> programs;
+  for (const golden::Row& row : golden::rows("release-responses.tsv.gz"))
+    programs[{row.at(0), row.at(1)}].push_back(row);
+  REQUIRE_FALSE(programs.empty());
+  for (const auto& [key, rows] : programs) {
+    minibroker::ClusterSettings settings = settings_of(key.first);
+    settings.offsets_topic_num_partitions = settings.transaction_state_log_num_partitions = 5;
+    const auto side = make_simulated_side(settings);
+    const Acquaintance known = get_to_know(*side).value();
+    Player player(*side, known, key.second);
+    for (const golden::Row& row : rows) {
+      INFO(row.at(0) << " " << row.at(1) << " " << row.at(2));
+      const Step step = parse_step(row.at(2)).value();
+      player.begin(step);
+      const auto answer = player.take(Player::connection_of(step), std::chrono::seconds(5));
+      REQUIRE(answer.value().text == row.at(3));
+      player.settle(step);
+    }
+  }
+}
+
+TEST_CASE("every era is recognized by the versions that it offers", "[tools][conform]") {
+  for (const minibroker::Era& era : minibroker::eras())
+    CHECK(most_similar_era(offer_of(era.name)).name == era.name);
+}
 
 TEST_CASE("one seed gives one program, another seed another", "[tools][conform]") {
   const Offer offer = offer_of("4.4");

@@ -138,7 +138,9 @@ Plan draw_plan(std::uint64_t seed) {
   Dice dice(seed, "world");
   Plan plan;
   plan.seed = seed;
-  plan.era = dice.pick(minibroker::eras());
+  // A fixed list, so that a seed keeps its plan when an era is added.
+  constexpr std::array releases{"2.8", "3.5", "3.9", "4.0", "4.1", "4.2", "4.3", "4.4"};
+  plan.era = minibroker::find_era(dice.pick(releases)).value();
   plan.protocol = dice.one_in(2) ? "eager" : "cooperative";
   if (plan.era.group_version > 0 && dice.one_in(2)) plan.protocol = "consumer";
   plan.workers = dice.between(2, 3);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "minibroker/behaviours.h"
 #include "tools/simulation/fault_injector.h"
 
 namespace fencepost::simulation {
@@ -25,6 +26,31 @@ std::set<TopicPartition> hanging_partitions(const minibroker::Cluster& cluster) 
   }
   return hanging;
 }
+
+// Notices a coordinator that finishes with a partition while that partition has no leader.
+class DroppedMarkerWatch {
+ public:
+  // Compares the cluster with how it was at the previous call.
+  bool has_dropped_marker(const minibroker::Cluster& cluster) {
+    std::set<std::string> leaderless = std::exchange(leaderless_, {});
+    for (const minibroker::PartitionState& it : cluster.partitions(0))
+      if (it.leader_id < 0) leaderless_.insert(to_string(TopicPartition{it.topic, it.index}));
+    leaderless.insert(leaderless_.begin(), leaderless_.end());
+    bool has_dropped = false;
+    for (const minibroker::TransactionState& now : cluster.transactions()) {
+      const auto before = std::exchange(transactions_[now.transactional_id], now);
+      for (const std::string& partition : before.partitions)
+        if (leaderless.contains(partition) &&
+            (now.started != before.started || std::ranges::count(now.partitions, partition) == 0))
+          has_dropped = true;
+    }
+    return has_dropped;
+  }
+
+ private:
+  std::set<std::string> leaderless_;
+  std::map<std::string, minibroker::TransactionState> transactions_;
+};
 
 class Run {
  public:
@@ -79,6 +105,10 @@ class Run {
 
   void tick() {
     fleet_.supervise();
+    if (context_.plan.era.has(minibroker::behaviour::drops_markers_without_leader) &&
+        context_.plan.replicas > 1 && markers_.has_dropped_marker(context_.cluster))
+      context_.findings.broker_defect =
+          "the marker of a partition without a leader is dropped (KAFKA-20734)";
     std::vector<std::int64_t> offsets(checkers_.size(), -1);
     for (const minibroker::GroupState& group : context_.cluster.groups())
       for (const minibroker::CommittedOffset& it : group.offsets)
@@ -115,6 +145,7 @@ class Run {
   Producers producers_;
   Fleet fleet_;
   FaultInjector injector_;
+  DroppedMarkerWatch markers_;
   std::string lagging_;  // about a partition that was behind at the last tick
   bool is_caught_up_ = false;
 };

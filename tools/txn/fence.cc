@@ -57,7 +57,7 @@ bool warn_of_fence_risks(const std::string& name, const std::string& id,
   if (!risks.leaderless.empty())
     complain(
         "fencepost {}: the transaction of {} includes partitions without a reachable leader: {}. "
-        "Kafka 4.4.0 skips their abort markers, which leaves them hanging (KAFKA-20734); "
+        "Kafka 4.3 and 4.4 skip their abort markers, which leaves them hanging (KAFKA-20734); "
         "restore the leaders first\n",
         name, id, txn::abbreviated(risks.leaderless));
   if (!risks.with_earlier_records.empty())

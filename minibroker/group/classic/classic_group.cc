@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "minibroker/behaviours.h"
 #include "minibroker/group/consumer/assignors/java_order.h"
 #include "protocol/codec.h"
 #include "protocol/reader.h"
@@ -98,6 +99,15 @@ ErrorCode ClassicGroup::check_member(const std::string& member_id,
     if (owner->member_id != member_id) return ErrorCode::fenced_instance_id;
   }
   return find_member(member_id) == nullptr ? ErrorCode::unknown_member_id : ErrorCode::none;
+}
+
+ErrorCode ClassicGroup::check_member(const std::string& member_id,
+                                     const std::optional<std::string>& group_instance_id,
+                                     const Era& era) const {
+  const ErrorCode error = check_member(member_id, group_instance_id);
+  if (error != ErrorCode::unknown_member_id || era.has(behaviour::rejects_unknown_instance_id))
+    return error;
+  return check_member(member_id, std::nullopt);
 }
 
 void ClassicGroup::add_member(ClassicMember member, const std::string& protocol_type) {

@@ -90,6 +90,10 @@ class ClassicGroup {
   // UNKNOWN_MEMBER_ID; in that order, so that a fenced static member learns that it is fenced.
   protocol::ErrorCode check_member(const std::string& member_id,
                                    const std::optional<std::string>& group_instance_id) const;
+  // The same for requests other than JoinGroup, which old releases check less strictly.
+  protocol::ErrorCode check_member(const std::string& member_id,
+                                   const std::optional<std::string>& group_instance_id,
+                                   const Era& era) const;
   // The first member becomes the leader and sets the protocol type.
   void add_member(ClassicMember member, const std::string& protocol_type);
   // Forgets the member, or a member id that was handed out; another member inherits the lead.

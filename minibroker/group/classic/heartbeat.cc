@@ -24,7 +24,8 @@ ErrorCode ClassicGroups::beat(Group* group, const protocol::HeartbeatRequest& re
   if (group->consumer.has_value())
     return ConsumerGroups(store_).beat_classic_member(*group, request, now);
   ClassicGroup& classic = group->classic;
-  const ErrorCode member = classic.check_member(request.member_id, request.group_instance_id);
+  const ErrorCode member =
+      classic.check_member(request.member_id, request.group_instance_id, store_.era);
   if (member != ErrorCode::none) return member;
   if (request.generation_id != classic.generation()) return ErrorCode::illegal_generation;
   switch (classic.state()) {

@@ -76,7 +76,8 @@ ErrorCode ClassicGroups::leave_member(Group& group,
     classic.remove_member(member.member_id);
     return ErrorCode::none;
   }
-  const ErrorCode error = classic.check_member(member.member_id, member.group_instance_id);
+  const ErrorCode error =
+      classic.check_member(member.member_id, member.group_instance_id, store_.era);
   if (error == ErrorCode::none) remove_member(group, member.member_id);
   return error;
 }

@@ -54,7 +54,8 @@ ErrorCode ClassicGroups::check_sync(const Group* group, const SyncGroupRequest& 
   if (available != ErrorCode::none) return available;
   if (group == nullptr || group->consumer.has_value()) return ErrorCode::unknown_member_id;
   const ClassicGroup& classic = group->classic;
-  const ErrorCode member = classic.check_member(request.member_id, request.group_instance_id);
+  const ErrorCode member =
+      classic.check_member(request.member_id, request.group_instance_id, store_.era);
   if (member != ErrorCode::none) return member;
   if (request.generation_id != classic.generation()) return ErrorCode::illegal_generation;
   if (differs(request.protocol_type, classic.protocol_type()) ||

@@ -96,7 +96,9 @@ void ConsumerGroups::join_consumer_group(Group& group, const RequestContext& con
       replaced != nullptr &&
       can_downgrade_with_replaced(*group.consumer, *replaced, store_.settings.consumer,
                                   store_.settings.max_size);
-  const bool is_target_stale = group.consumer->assignment_epoch < step.group_epoch();
+  const bool is_target_stale = store_.era.paces_assignments
+                                   ? group.consumer->assignment_epoch < step.group_epoch()
+                                   : has_changed;
   const OwnedPartitions owned = owned_partitions(*subscription, store_.topics);
   if (!downgrades) {
     after = step.reconcile_member(after, step.update_target(before, after), has_changed, owned);

@@ -1,4 +1,5 @@
 // ConsumerGroupDescribe: the group as its log has it.
+#include "minibroker/behaviours.h"
 #include "minibroker/group/consumer/consumer_groups.h"
 #include "minibroker/security/acl.h"
 
@@ -86,8 +87,11 @@ void ConsumerGroups::consumer_group_describe(const RequestContext& context,
     described.assignment_epoch = group.assignment_epoch;
     described.assignor_name = group.preferred_assignor(nullptr, nullptr)
                                   .value_or(store_.settings.consumer.assignors.front());
-    for (const ConsumerMember& it : group.members())
+    for (ConsumerMember it : group.members()) {
+      if (!store_.era.has(behaviour::describes_partitions_pending_revocation))
+        it.pending_revocation.clear();
       described.members.push_back(described_member(group, it, store_.topics));
+    }
     if (request.include_authorized_operations)
       described.authorized_operations =
           security::all_operations(security::ResourceType::group, store_.era);

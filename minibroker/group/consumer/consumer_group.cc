@@ -50,7 +50,8 @@ const ConsumerMember* ConsumerGroup::find_static_member(
   if (!instance_id.has_value()) return nullptr;
   for (const ConsumerMember& it : members_)
     if (it.instance_id == instance_id) return &it;
-  return nullptr;
+  const auto former = former_instance_ids.find(*instance_id);
+  return former == former_instance_ids.end() ? nullptr : find_member(former->second);
 }
 
 void ConsumerGroup::forget_partition_epochs(const ConsumerMember& member) {
@@ -64,6 +65,7 @@ void ConsumerGroup::forget_partition_epochs(const ConsumerMember& member) {
 }
 
 void ConsumerGroup::update_member(ConsumerMember member) {
+  if (member.instance_id) former_instance_ids.erase(*member.instance_id);
   const auto found = std::find_if(members_.begin(), members_.end(),
                                   [&](const auto& it) { return it.member_id == member.member_id; });
   if (found != members_.end()) forget_partition_epochs(*found);

@@ -103,6 +103,8 @@ class ConsumerGroup {
   bool has_partition_metadata_record = false;      // Kafka 4.0 wrote one
   std::map<std::string, Assignment> targets = {};  // by member id
   std::map<std::string, ResolvedRegex> resolved_regexes = {};
+  // Member ids by an instance id that they no longer use: behaviour::keeps_former_instance_ids.
+  std::map<std::string, std::string> former_instance_ids = {};
 
   // ---- members, in the order in which they came
 

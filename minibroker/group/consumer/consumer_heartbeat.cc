@@ -2,6 +2,7 @@
 // subscribes to and what it holds, learns what it should hold, and leaves.
 #include <algorithm>
 
+#include "minibroker/behaviours.h"
 #include "minibroker/group/classic/classic_groups.h"
 #include "minibroker/group/consumer/consumer_groups.h"
 #include "minibroker/group/consumer/consumer_step.h"
@@ -122,6 +123,11 @@ void ConsumerGroups::consumer_group_heartbeat(const RequestContext& context,
   // Those of the conversion come first: the member may have replaced one of them.
   step.timers.insert(step.timers.begin(), preparation.timers.begin(), preparation.timers.end());
   finish_step(request.group_id, step, std::move(preparation.records), {context, response}, now);
+  const ConsumerMember* before = group.find_member(request.member_id);
+  if (store_.era.has(behaviour::keeps_former_instance_ids) && before != nullptr &&
+      before->instance_id && request.instance_id && before->instance_id != request.instance_id)
+    store_.find_group(request.group_id)->consumer->former_instance_ids[*before->instance_id] =
+        request.member_id;
 }
 
 std::optional<Refusal> ConsumerGroups::prepare_consumer_group(const std::string& group_id,
@@ -214,8 +220,11 @@ void ConsumerGroups::leave_consumer_group(const RequestContext& context,
     return refuse_heartbeat(context, {ErrorCode::group_id_not_found,
                                       "Group " + request.group_id + " is not a consumer group."});
   ConsumerStep step = begin_step(*known->consumer, now);
+  // A member may leave from any epoch.
+  const ConsumerMember* leaving = known->consumer->find_member(request.member_id);
   const ConsumerMember member = step.find_or_create(
-      {request.member_id, joining_member_epoch, request.instance_id, false, false},
+      {request.member_id, leaving != nullptr ? leaving->member_epoch : joining_member_epoch,
+       request.instance_id, false, false},
       request.topic_partitions);
   if (step.refusal.has_value()) return refuse_heartbeat(context, *step.refusal);
   ConsumerGroupHeartbeatResponse response;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "minibroker/behaviours.h"
 #include "minibroker/group/consumer/metadata_hash.h"
 #include "minibroker/group/consumer/target_assignment.h"
 #include "minibroker/group/consumer/topic_patterns.h"
@@ -35,7 +36,9 @@ void ConsumerStep::refuse(ErrorCode error, std::string message) {
 
 void ConsumerStep::refuse_if_full(const std::string& member_id,
                                   const std::optional<std::string>& instance_id) {
-  if (group_.find_static_member(instance_id) != nullptr) return;
+  if (era_.has(behaviour::full_group_admits_known_instance) &&
+      group_.find_static_member(instance_id) != nullptr)
+    return;
   const bool is_full = group_.members().size() >= static_cast<std::size_t>(settings_.max_size);
   if (is_full && group_.find_member(member_id) == nullptr)
     refuse(ErrorCode::group_max_size_reached,
@@ -47,7 +50,9 @@ void ConsumerStep::refuse_if_full(const std::string& member_id,
 
 void ConsumerStep::check_epoch(const ConsumerMember& member, std::int32_t member_epoch,
                                const OwnedPartitions& owned) {
-  if (member_epoch == joining_member_epoch || member_epoch == member.member_epoch) return;
+  if (member_epoch == joining_member_epoch && era_.has(behaviour::accepts_rejoin_at_epoch_zero))
+    return;
+  if (member_epoch == member.member_epoch) return;
   const bool is_ahead = member_epoch > member.member_epoch;
   // The answer that brought the newer epoch may have got lost.
   const bool has_missed_answer =
@@ -76,7 +81,10 @@ ConsumerMember ConsumerStep::find_or_create(const Identity& identity,
     return found;
   }
   const ConsumerMember* owner = group_.find_static_member(identity.instance_id);
-  if (identity.may_join) {
+  // A former instance id whose member has left cannot be used again.
+  const bool is_orphaned =
+      owner == nullptr && group_.former_instance_ids.contains(*identity.instance_id);
+  if (identity.may_join && !is_orphaned) {
     if (owner != nullptr) return replace_static(*owner, identity);
     const ConsumerMember* member = group_.find_member(identity.member_id);
     return member != nullptr ? *member : fresh;
@@ -138,7 +146,7 @@ ConsumerStep::Subscription ConsumerStep::update_regex(const ConsumerMember& befo
     if (!old_regex.empty() && group_.subscriber_count(old_regex) == 1)
       changes.push_back(regex_tombstone(group_.group_id(), old_regex));
     if (new_regex.empty()) {
-      status = Subscription::resolved;
+      if (era_.has(behaviour::dropped_regex_bumps_group_epoch)) status = Subscription::resolved;
     } else if (group_.subscriber_count(new_regex) == 0) {
       if (const auto problem = regex_problem(new_regex); problem.has_value()) {
         refuse(ErrorCode::invalid_regular_expression,
@@ -195,6 +203,7 @@ void ConsumerStep::take_resolved(const std::map<std::string, ResolvedRegex>& res
 
 bool ConsumerStep::has_preferred_assignor_changed(const ConsumerMember& before,
                                                   const ConsumerMember& after) {
+  if (!era_.has(behaviour::new_assignor_bumps_group_epoch)) return false;
   const std::string& fallback = settings_.assignors.front();
   return group_.preferred_assignor(nullptr, nullptr).value_or(fallback) !=
          group_.preferred_assignor(&before, &after).value_or(fallback);
@@ -263,9 +272,9 @@ ConsumerMember ConsumerStep::reconcile_member(const ConsumerMember& member,
   if (refusal.has_value()) return member;
   if (!has_subscription_changed && member.is_reconciled_to(target.epoch)) return member;
   const std::set<Uuid> topic_ids = group_.topic_ids_of(member, topics_);
-  const std::optional<ConsumerMember> next = reconcile(
-      member,
-      {group_, topic_ids, target.epoch, target.assignment, has_subscription_changed, owned});
+  const std::optional<ConsumerMember> next =
+      reconcile(member, {group_, topic_ids, target.epoch, target.assignment,
+                         has_subscription_changed, owned, era_.release_column});
   if (!next.has_value()) {
     refuse(ErrorCode::fenced_member_epoch,
            "The consumer group member is in a unknown state. The member must abandon all its "
@@ -304,7 +313,7 @@ void ConsumerStep::remove_members(const std::vector<ConsumerMember>& members) {
   changes.push_back(group_epoch_change(group_, *new_group_epoch_,
                                        hash_of(rest.subscribed_topics(nullptr, nullptr))));
   // Nobody is left to have a target computed for: the empty one is in force (KAFKA-20442).
-  if (era_.paces_assignments && rest.is_empty())
+  if (era_.has(behaviour::empty_group_gets_empty_target) && rest.is_empty())
     changes.push_back(target_epoch_change(group_id, *new_group_epoch_, 0));
   for (const ConsumerMember& it : members)
     for (MemberTimer timer :

@@ -1,6 +1,7 @@
 #include "minibroker/group/consumer/reconciliation.h"
 
 #include <algorithm>
+#include "minibroker/behaviours.h"
 
 namespace fencepost::minibroker {
 
@@ -24,13 +25,18 @@ ConsumerMember with(const ConsumerMember& member, MemberState state, std::int32_
   return next;
 }
 
+bool may_keep_topic(const ReconciliationInput& input, const Uuid& topic_id) {
+  return input.subscribed_topic_ids.contains(topic_id) ||
+         !behaviour::revokes_unsubscribed_topics_at_once.holds_in(input.release_column);
+}
+
 // Partitions of topics that the member no longer subscribes to go at once, whatever the target.
 ConsumerMember give_up_unsubscribed(const ConsumerMember& member,
                                     const ReconciliationInput& input) {
   EpochAssignment assigned = member.assigned;
   EpochAssignment revoked = member.pending_revocation;
   for (const auto& [topic_id, partitions] : member.assigned) {
-    if (input.subscribed_topic_ids.count(topic_id) > 0) continue;
+    if (may_keep_topic(input, topic_id)) continue;
     revoked[topic_id].insert(partitions.begin(), partitions.end());
     assigned.erase(topic_id);
   }
@@ -55,8 +61,7 @@ TopicStep step_of(const ConsumerMember& member, const ReconciliationInput& input
   TopicStep step;
   std::set<std::int32_t> target;
   const auto wanted = input.target.find(topic_id);
-  if (wanted != input.target.end() && input.subscribed_topic_ids.count(topic_id) > 0)
-    target = wanted->second;
+  if (wanted != input.target.end() && may_keep_topic(input, topic_id)) target = wanted->second;
   const auto held = member.assigned.find(topic_id);
   if (held != member.assigned.end())
     for (const auto& it : held->second)
@@ -109,8 +114,11 @@ std::optional<ConsumerMember> reconcile(const ConsumerMember& member,
         return next_assignment(member, member.member_epoch, input);
       return input.has_subscription_changed ? give_up_unsubscribed(member, input) : member;
     case MemberState::unrevoked_partitions:
-      if (!still_owns(input.owned, member.pending_revocation))
-        return next_assignment(member, member.member_epoch, input);
+      if (!still_owns(input.owned, member.pending_revocation)) {
+        const bool bumps =
+            behaviour::second_revocation_bumps_member_epoch.holds_in(input.release_column);
+        return next_assignment(member, member.member_epoch + (bumps ? 1 : 0), input);
+      }
       return input.has_subscription_changed ? give_up_unsubscribed(member, input) : member;
     case MemberState::unreleased_partitions:
       return next_assignment(member, member.member_epoch, input);

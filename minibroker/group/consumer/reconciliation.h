@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "minibroker/group/consumer/consumer_group.h"
+#include "minibroker/releases.h"
 #include "protocol/messages/consumer_group_heartbeat.h"
 
 namespace fencepost::minibroker {
@@ -20,6 +21,7 @@ struct ReconciliationInput {
   const Assignment& target;
   bool has_subscription_changed = false;
   const OwnedPartitions& owned;  // what the member says it holds; nothing when it did not say
+  std::size_t release_column = newest_release;
 };
 
 // The member as it goes on. Nothing: its state cannot be told, and it still holds partitions; it

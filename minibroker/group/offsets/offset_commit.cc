@@ -1,7 +1,9 @@
 // OffsetCommit: an offset is visible when its record is replicated, however late.
+#include "minibroker/behaviours.h"
 #include "minibroker/group/classic/classic_groups.h"
 #include "minibroker/group/offsets/offset_checks.h"
 #include "minibroker/group/offsets/offset_writes.h"
+#include "minibroker/group/offsets/rejected_offsets.h"
 
 namespace fencepost::minibroker {
 
@@ -43,7 +45,11 @@ void OffsetKeeper::offset_commit(const RequestContext& context, const OffsetComm
     return store_.reply(context, reason.answer);
   }
   std::vector<protocol::NewRecord> records = accept_offsets(request, reason, is_merged, now);
+  if (records.empty()) store_.note_rejected_commit(request.group_id, now);
   if (records.empty()) return store_.reply(context, reason.answer);
+  if (store_.era.has(behaviour::leaves_rejected_offsets_pending))
+    stage_rejected_offsets(store_.get_or_create_group(request.group_id, now).offsets,
+                           plain_committer, reason.answer);
   store_.write({store_.partition_of(request.group_id), request.group_id, std::move(reason)},
                std::move(records), now);
 }
@@ -85,7 +91,8 @@ ErrorCode OffsetKeeper::check_offset_commit(const OffsetCommitRequest& request, 
   const bool is_anonymous =
       generation < 0 && request.member_id.empty() && !request.group_instance_id.has_value();
   if (is_anonymous) return ErrorCode::unknown_member_id;
-  const ErrorCode member = classic.check_member(request.member_id, request.group_instance_id);
+  const ErrorCode member =
+      classic.check_member(request.member_id, request.group_instance_id, store_.era);
   if (member != ErrorCode::none) return member;
   if (generation != classic.generation()) return ErrorCode::illegal_generation;
   if (classic.is_in(ClassicGroupState::completing_rebalance))

@@ -1,6 +1,10 @@
 #include "minibroker/group/offsets/offsets.h"
 
 #include <algorithm>
+#include <optional>
+
+#include "minibroker/broker/scala_order.h"
+#include "minibroker/group/offsets/rejected_offsets.h"
 
 namespace fencepost::minibroker {
 
@@ -23,6 +27,7 @@ std::set<TopicPartition> GroupOffsets::partitions() const {
 }
 
 void GroupOffsets::commit(const TopicPartition& partition, StoredOffset offset) {
+  unstage(plain_committer, partition);
   committed_[partition] = std::move(offset);
 }
 
@@ -44,7 +49,14 @@ void GroupOffsets::end_transaction(std::int64_t producer_id, bool is_commit) {
   const ByPartition staged = std::move(found->second);
   pending_.erase(found);
   if (!is_commit) return;
+  // Kafka fails at the first offset that was never written, and loses those after it.
+  std::optional<std::pair<std::uint32_t, std::int32_t>> fails_at;
+  for (const auto& [partition, offset] : staged)
+    if (offset.record_offset == never_written &&
+        (!fails_at || scala_map_position(partition) < *fails_at))
+      fails_at = scala_map_position(partition);
   for (const auto& [partition, offset] : staged) {
+    if (fails_at && scala_map_position(partition) >= *fails_at) continue;
     const StoredOffset* current = find(partition);
     if (current == nullptr || offset.record_offset > current->record_offset)
       committed_[partition] = offset;

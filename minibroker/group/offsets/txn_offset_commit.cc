@@ -1,7 +1,9 @@
 // TxnOffsetCommit: the offsets of a transaction, which count when its commit marker comes. It is
 // not stopped by a rebalance and does not keep a member alive.
+#include "minibroker/behaviours.h"
 #include "minibroker/group/offsets/offset_checks.h"
 #include "minibroker/group/offsets/offset_writes.h"
+#include "minibroker/group/offsets/rejected_offsets.h"
 
 namespace fencepost::minibroker {
 
@@ -24,6 +26,16 @@ ErrorCode for_version(ErrorCode error, int api_version) {
 bool can_write_batch(const TxnOffsetCommitRequest& request) {
   return request.producer_id != protocol::no_producer_id &&
          request.producer_epoch != protocol::no_producer_epoch;
+}
+
+ErrorCode check_given_fields(const ClassicGroup& group, const TxnOffsetCommitRequest& request,
+                             const Era& era) {
+  const ErrorCode member = group.check_member(request.member_id, request.group_instance_id, era);
+  const bool is_unnamed = member == ErrorCode::unknown_member_id && request.member_id.empty();
+  if (member != ErrorCode::none && !is_unnamed) return member;
+  const std::int32_t generation = request.generation_id_or_member_epoch;
+  return generation < 0 || generation == group.generation() ? ErrorCode::none
+                                                            : ErrorCode::illegal_generation;
 }
 
 }  // namespace
@@ -49,12 +61,16 @@ void OffsetKeeper::txn_offset_commit(const RequestContext& context,
     return store_.reply(context, reason.answer);
   }
   std::vector<protocol::NewRecord> records = accept_offsets(request, reason, is_merged, now);
+  if (records.empty()) store_.note_rejected_commit(request.group_id, now);
   if (records.empty()) return store_.reply(context, reason.answer);
   if (!can_write_batch(request)) {
     for (auto& topic : reason.answer.topics)
       for (auto& it : topic.partitions) it.error_code = ErrorCode::unknown_server_error;
     return store_.reply(context, reason.answer);
   }
+  if (store_.era.has(behaviour::leaves_rejected_offsets_pending))
+    stage_rejected_offsets(store_.get_or_create_group(request.group_id, now).offsets,
+                           request.producer_id, reason.answer);
   store_.write({store_.partition_of(request.group_id), request.group_id, std::move(reason)},
                std::move(records), now);
   LogWrite& log_write = store_.log_writes.back();
@@ -95,6 +111,8 @@ ErrorCode OffsetKeeper::check_txn_offset_commit(const TxnOffsetCommitRequest& re
   if (group.consumer.has_value())
     return check_consumer_commit(*group.consumer, request, api_version);
   ClassicGroup& classic = group.classic;
+  if (store_.era.has(behaviour::checks_member_and_generation_apart))
+    return check_given_fields(classic, request, store_.era);
   // Both are let through by design: a producer that is no member of an Empty group, and clients
   // older than KIP-447, which say nothing of themselves.
   if (generation < 0 && classic.is_in(ClassicGroupState::empty)) return ErrorCode::none;
@@ -102,7 +120,8 @@ ErrorCode OffsetKeeper::check_txn_offset_commit(const TxnOffsetCommitRequest& re
       generation < 0 && request.member_id.empty() && !request.group_instance_id.has_value();
   if (is_anonymous) return ErrorCode::none;
 
-  const ErrorCode member = classic.check_member(request.member_id, request.group_instance_id);
+  const ErrorCode member =
+      classic.check_member(request.member_id, request.group_instance_id, store_.era);
   if (member != ErrorCode::none) return member;
   return generation == classic.generation() ? ErrorCode::none : ErrorCode::illegal_generation;
 }

@@ -232,6 +232,7 @@ TEST_CASE("Who may not create a topic now does not get it by asking for it", "[q
   const auto ask = [&] { return fixture.call(1, request, 12).topics.at(0).error_code; };
   CHECK(ask() == ErrorCode::unknown_topic_or_partition);
   fixture.advance(std::chrono::seconds(10));
+  CHECK(ask() == ErrorCode::unknown_topic_or_partition);  // this request creates it
   CHECK(ask() == ErrorCode::none);
 }
 
