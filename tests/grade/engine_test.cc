@@ -84,6 +84,13 @@ TEST_CASE("A counterexample of explore can be given to run", "[engine]") {
   CHECK_THAT(run.value("output", ""), Contains("digest " + run.value("digest", "none")));
 }
 
+TEST_CASE("A search reports an expectation that only some schedules meet", "[engine]") {
+  const std::string text =
+      edited(public_files("hide-the-aborted-order")["starter.yaml"], "require", "expect");
+  CHECK_THAT(ask({{"op", "explore"}, {"text", text}})["variants"][0]["unmet"].dump(),
+             Contains("R.read: the expectation failed in 2 of 3"));
+}
+
 TEST_CASE("A search that was stopped does not pass", "[engine]") {
   ExerciseFiles files = all_files("single-writer");
   const std::string text = files["solution.yaml"];

@@ -90,7 +90,7 @@ class ClassGrading {
   }
 
  private:
-  bool prints_text() const { return !command_.is_json && command_.csv != "-"; }
+  [[nodiscard]] bool prints_text() const { return !command_.is_json && command_.csv != "-"; }
 
   void report(const GradedFile& file, const grade::Json& verdict) {
     grade::Json result = {{"submission", file.name}, {"exercise", name_}};
@@ -106,7 +106,7 @@ class ClassGrading {
     results_.push_back(std::move(result));
   }
 
-  bool write_csv() const {
+  [[nodiscard]] bool write_csv() const {
     if (command_.csv == "-") fmt::print("{}", grade::results_csv(results_));
     if (command_.csv == "-" || command_.csv.empty()) return true;
     std::ofstream file(command_.csv, std::ios::binary);

@@ -1,5 +1,7 @@
 #include "tools/engine/responses.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 
@@ -37,9 +39,10 @@ Json choices_json(const std::vector<grade::Move>& moves) {
 }
 
 Json actors_json(const grade::Playthrough& game, const std::vector<grade::Move>& moves) {
-  std::set<scenario::Place> done;
+  // The steps of one `relay` share their place.
+  std::set<std::pair<scenario::Place, std::string_view>> done;
   for (const scenario::Taken& taken : game.execution().history())
-    if (taken.step != nullptr) done.insert(taken.step->place);
+    if (taken.step != nullptr) done.emplace(taken.step->place, taken.step->verb->name);
   Json actors = Json::array();
   for (const scenario::ActorProgram& actor : game.program().actors()) {
     const std::size_t behind = game.execution().steps_behind(actors.size());
@@ -47,7 +50,8 @@ Json actors_json(const grade::Playthrough& game, const std::vector<grade::Move>&
     Json steps = Json::array();
     for (const scenario::ProgramStep& it : actor.steps) {
       const char* status = steps.size() == behind && can_move ? "next" : "waiting";
-      if (steps.size() < behind) status = done.contains(it.step->place) ? "done" : "skipped";
+      if (steps.size() < behind)
+        status = done.contains({it.step->place, it.step->verb->name}) ? "done" : "skipped";
       steps.push_back({{"text", grade::step_text(*it.step)},
                        {"line", it.step->place.line},
                        {"status", status}});
@@ -97,12 +101,17 @@ Json errors_json(const std::vector<scenario::Mistake>& mistakes) {
 }
 
 Json search_json(const scenario::ExploreResult& result) {
+  Json unmet = Json::array();
+  for (const scenario::UnmetExpectation& it : result.unmet)
+    unmet.push_back(fmt::format("{}: the expectation failed in {} of {} schedules", it.step,
+                                it.schedules, result.schedules));
   return {{"variant", result.variant},
           {"ok", result.ok() && !result.is_stopped},
           {"stopped", result.is_stopped},
           {"states", result.states},
           {"schedules", result.schedules},
           {"never_as_expected", result.never_as_expected},
+          {"unmet", std::move(unmet)},
           {"counterexample", grade::json_of(grade::counterexample_of(result))}};
 }
 

@@ -100,7 +100,7 @@ class EditChecker {
  private:
   void add(Place place, std::string text) { mistakes_.push_back({place, std::move(text)}); }
 
-  Place place_of(const std::string& key) const {
+  [[nodiscard]] Place place_of(const std::string& key) const {
     const auto entry = std::ranges::find(submission_.entries, key, &Node::Entry::key);
     return entry == submission_.entries.end() ? Place() : entry->place;
   }
@@ -115,17 +115,17 @@ class EditChecker {
     }
   }
 
-  bool is_editable(const WrittenStep& step) const {
+  [[nodiscard]] bool is_editable(const WrittenStep& step) const {
     return step.section == rules_.section && std::ranges::count(rules_.actors, step.actor) != 0;
   }
 
   // A step with options is never free: they hold the exercise's checks and faults.
-  bool is_free(const WrittenStep& step) const {
+  [[nodiscard]] bool is_free(const WrittenStep& step) const {
     return is_editable(step) && rules_.steps.contains(step.verb) && step.options.empty();
   }
 
   // The steps that must stay, without the arguments that may change.
-  std::map<std::string, WrittenSteps> fixed_by_actor(WrittenSteps steps) const {
+  [[nodiscard]] std::map<std::string, WrittenSteps> fixed_by_actor(WrittenSteps steps) const {
     std::map<std::string, WrittenSteps> fixed;
     for (WrittenStep& step : steps) {
       if (is_free(step)) continue;
@@ -153,7 +153,7 @@ class EditChecker {
     return false;
   }
 
-  std::string why_not_added(const WrittenStep& step) const {
+  [[nodiscard]] std::string why_not_added(const WrittenStep& step) const {
     if (step.actor.empty())
       return "you may not add a step without an actor: even a note is a barrier, which hides "
              "schedules from the search; use a # comment";
@@ -179,7 +179,7 @@ class EditChecker {
   }
 
   // The actor's verbs with their argument names. Values may differ between instances of a program.
-  std::vector<std::string> code_of(const std::string& actor) const {
+  [[nodiscard]] std::vector<std::string> code_of(const std::string& actor) const {
     std::vector<std::string> code;
     for (const WrittenStep& step : steps_)
       if (step.actor == actor) code.push_back(signature(step.verb, keys_of(step.arguments)));

@@ -166,7 +166,7 @@ class ExerciseParser {
   }
 
   // An `await` or `release` gets the response of the step that it names.
-  const scenario::VerbSpec& responding_verb(const Question& question) const {
+  [[nodiscard]] const scenario::VerbSpec& responding_verb(const Question& question) const {
     const Step& step = exercise_.scenario.steps[question.step - 1];
     const std::optional<std::string> name = step.arguments.text("name");
     if (step.actor.empty() && name)

@@ -28,12 +28,12 @@ class Playthrough {
   // Names the possible moves in a sentence.
   std::string describe_moves();
 
-  const std::vector<Move>& played() const { return played_; }
-  const scenario::Program& program() const { return program_; }
-  const scenario::Execution& execution() const { return execution_; }
-  std::optional<Counterexample> counterexample() const;
+  [[nodiscard]] const std::vector<Move>& played() const { return played_; }
+  [[nodiscard]] const scenario::Program& program() const { return program_; }
+  [[nodiscard]] const scenario::Execution& execution() const { return execution_; }
+  [[nodiscard]] std::optional<Counterexample> counterexample() const;
   // Writes the moves so far as the submission file of a Break exercise.
-  std::string schedule_file() const;
+  [[nodiscard]] std::string schedule_file() const;
 
  private:
   std::vector<Move> moves_without_cuts();
@@ -42,8 +42,8 @@ class Playthrough {
   Move actor_move(const scenario::Choice& choice, const std::string& kind,
                   const std::string& fault);
   Move cut_move(const scenario::Choice& choice);
-  Move release_move(const scenario::Choice& choice) const;
-  Move barrier_move(const scenario::Choice& choice) const;
+  [[nodiscard]] Move release_move(const scenario::Choice& choice) const;
+  [[nodiscard]] Move barrier_move(const scenario::Choice& choice) const;
   void take(Move move);
 
   scenario::Program program_;

@@ -56,13 +56,15 @@ Verdict grade_repair(const Exercise& exercise, std::vector<Step> steps,
     if (verdict.counterexample || verdict.status == Status::limit) return verdict;
     if (verdict.status == Status::failed) break;
   }
+  // A failed trial names the error, so it explains more than a step that fails in every schedule.
+  std::vector<Finding> failed;
   for (const Trial& trial : exercise.trials) {
     const RecordedRun run = record_run(trial_scenario(design, exercise.edit.section, trial));
     if (run.ok) continue;
     const Finding failure = first_failure(run);
-    verdict.status = Status::failed;
-    verdict.findings.push_back({"trial", trial.goal + " But " + failure.message, failure.place});
+    failed.push_back({"trial", trial.goal + " But " + failure.message, failure.place});
   }
+  if (!failed.empty()) return {Status::failed, std::move(failed)};
   return verdict;
 }
 

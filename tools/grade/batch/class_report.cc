@@ -70,12 +70,13 @@ std::string task_text(const Exercise& exercise) {
       fmt::format("{} ({}, about {} minutes)\n\n{}\n\n", exercise.title, to_string(exercise.kind),
                   exercise.minutes, trimmed(exercise.task));
   for (const Question& it : exercise.questions) {
-    text += fmt::format("* {}: {}\n", it.id, trimmed(it.ask));
+    text += fmt::format("* {} (line {}): {}\n", it.id,
+                        exercise.scenario.steps[it.step - 1].place.line, trimmed(it.ask));
     if (!it.choices.empty()) text += "  One of: " + join(it.choices, " | ") + "\n";
   }
   for (const std::string& rule : describe_rules(exercise)) text += "* " + rule + "\n";
-  text +=
-      fmt::format("* Read {}, and submit an edited copy of starter.yaml.", exercise.scenario.file);
+  if (exercise.kind != Kind::repair) text += "* The steps are in scenario.yaml.\n";
+  text += "* Submit an edited copy of starter.yaml.";
   return terminal_lines(split_at(text, '\n'));
 }
 

@@ -27,7 +27,7 @@ class GradingProcess {
 
  private:
   int reap();
-  std::string cause_of_death(int status) const;
+  [[nodiscard]] std::string cause_of_death(int status) const;
 
   Limits limits_;
   std::size_t score_max_;
