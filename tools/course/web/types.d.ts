@@ -62,6 +62,7 @@ export interface Search {
   states: number;
   schedules: number;
   never_as_expected: string[];
+  unmet?: string[];
   counterexample: Counterexample | null;
 }
 export interface Move {
