@@ -38,6 +38,9 @@ std::optional<std::string> ClusterPool::skip_reason(const Scenario& scenario,
                                                     const Variant& variant) const {
   const Result<const Launcher*> launcher = launcher_for(scenario, variant);
   if (!launcher) return launcher.error().text;
+  constexpr int brokers_max = 12;
+  if (variant.brokers.value_or(scenario.brokers) > brokers_max)
+    return fmt::format("each broker is a JVM, so a real cluster has at most {}", brokers_max);
   return unsupported_step(scenario, variant, (*launcher)->distribution());
 }
 

@@ -111,7 +111,8 @@ void Settler::check_traffic(Work& work) {
           api == protocol::ApiKey::join_group || api == protocol::ApiKey::sync_group;
       work["request " + id] = is_join ? join_timeout : timeout_;
     }
-    if (now < router.last_activity() + silence) work["traffic"] = 10 * silence;
+    longest_delay_ = std::max(longest_delay_, router.last_activity() - now);
+    if (now < router.last_activity() + silence) work["traffic"] = 10 * (silence + longest_delay_);
   });
 }
 

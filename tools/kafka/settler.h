@@ -41,7 +41,8 @@ class Settler {
   AdminChannel& admin_;
   Duration session_timeout_;
   std::vector<int> healthy_;
-  Duration timeout_{};  // for work that a fault may block
+  Duration timeout_{};        // for work that a fault may block
+  Duration longest_delay_{};  // of a packet in the proxy
   std::map<std::string, Instant> first_seen_;
   std::map<int, Instant> failed_at_;
   std::map<int, std::string> served_views_;  // the metadata under which a broker last served

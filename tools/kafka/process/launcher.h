@@ -12,7 +12,7 @@ namespace fencepost::kafka {
 
 inline constexpr std::string_view cluster_id = "ZmVuY2Vwb3N0LWthZmthAA";
 // Only a hung JVM reaches it, even on a very busy machine.
-inline constexpr Duration start_timeout = std::chrono::minutes(5);
+inline constexpr Duration start_timeout = std::chrono::minutes(10);
 
 class Launcher {
  public:

@@ -66,6 +66,8 @@ void FaultRouter::receive_request(Packet packet, Instant now) {
       header.text(static_cast<std::size_t>(std::max<int>(header.int16(), 0)));
   connection.sender =
       connection.route.is_internal ? broker_named_in(client_id) : Party::client(client_id);
+  connection.is_polling = connection.route.server == Party::controller() ||
+                          (connection.route.is_internal && request.api == ApiKey::fetch);
   // Rules see only the requests that the simulation has too.
   const bool is_exempt = connection.route.server == Party::controller() ||
                          (connection.route.is_internal && request.api == ApiKey::api_versions);
@@ -111,13 +113,13 @@ void FaultRouter::apply(const FaultRule& rule, Packet packet, Instant now) {
     case FaultAction::lose_reply:
     case FaultAction::hold_reply:
     case FaultAction::delay:
-      return send(std::move(packet), now + rule.delay);
+      return send(std::move(packet), now, rule.delay);
     case FaultAction::reorder: {
       const std::string name = "reorder " + std::to_string(rule.id);
       if (!held_.contains(name)) return hold(name, std::move(packet));
       send(std::move(packet), now);
       // A broker handles connections in parallel, so the overtaking request needs a head start.
-      send_held(name, now + milliseconds(300));
+      send_held(name, now, milliseconds(300));
       return;
     }
     case FaultAction::error: {
@@ -134,7 +136,7 @@ void FaultRouter::receive_response(Packet packet, Instant now) {
       connections_.at(packet.connection).requests.extract(protocol::Reader(packet.frame).int32());
   if (entry.empty()) return;  // the second response to a duplicate
   const Request& request = entry.mapped();
-  if (request.is_in_progress) last_activity_ = now;
+  if (request.is_in_progress) last_activity_ = std::max(last_activity_, now);
   if (request.api == ApiKey::init_producer_id)
     if (const auto response = protocol::decode_response<protocol::InitProducerIdResponse>(
             packet.frame, request.version))
@@ -150,19 +152,21 @@ void FaultRouter::hold(const std::string& name, Packet packet) {
   held_[name].push_back(std::move(packet));
 }
 
-void FaultRouter::send(Packet packet, Instant earliest) {
+void FaultRouter::send(Packet packet, Instant now, Duration delay) {
   Connection& connection = connections_.at(packet.connection);
   ++connection.undelivered;
-  const auto latency = links_.latency(connection.sender, connection.route.server);
-  travelling_.emplace(earliest + latency.value_or(Duration{}), std::move(packet));
+  delay += links_.latency(connection.sender, connection.route.server).value_or(Duration{});
+  if (delay > Duration{} && !connection.is_polling)
+    last_activity_ = std::max(last_activity_, now + delay);
+  travelling_.emplace(now + delay, std::move(packet));
 }
 
-std::size_t FaultRouter::send_held(const std::string& name, Instant now) {
+std::size_t FaultRouter::send_held(const std::string& name, Instant now, Duration delay) {
   const auto entry = held_.extract(name);
   if (entry.empty()) return 0;
   for (Packet& packet : entry.mapped()) {
     --connections_.at(packet.connection).undelivered;
-    send(std::move(packet), now);
+    send(std::move(packet), now, delay);
   }
   return entry.mapped().size();
 }
@@ -215,7 +219,7 @@ void FaultRouter::note_delivery(const Packet& packet, Instant now) {
     if (at->second.api == ApiKey::fetch) return;
     at->second.is_in_progress = true;
   }
-  last_activity_ = now;
+  last_activity_ = std::max(last_activity_, now);
 }
 
 std::optional<Instant> FaultRouter::next_deadline() const {

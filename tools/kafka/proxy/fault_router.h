@@ -50,6 +50,7 @@ class FaultRouter {
   // The requests that a broker is working on, by connection and correlation id. Fetches and
   // requests to the controller are always in flight and are left out, here and in last_activity().
   std::map<std::string, protocol::ApiKey> requests_in_progress() const;
+  // In the future while a delayed packet travels.
   Instant last_activity() const { return last_activity_; }
   // Whether a fault may be keeping the cluster from finishing its work.
   bool is_obstructing() const;
@@ -66,7 +67,8 @@ class FaultRouter {
     Route route;
     minibroker::sim::Party sender = minibroker::sim::Party::client("");
     std::map<std::int32_t, Request> requests = {};
-    int undelivered = 0;  // requests and responses
+    int undelivered = 0;      // requests and responses
+    bool is_polling = false;  // a replica fetcher, or a connection to the controller
     bool has_sender = true;
   };
 
@@ -75,8 +77,8 @@ class FaultRouter {
   minibroker::sim::MessageFacts facts_of(const Packet& packet) const;
   void apply(const minibroker::sim::FaultRule& rule, Packet packet, Instant now);
   void hold(const std::string& name, Packet packet);
-  std::size_t send_held(const std::string& name, Instant now);
-  void send(Packet packet, Instant earliest);
+  std::size_t send_held(const std::string& name, Instant now, Duration delay = {});
+  void send(Packet packet, Instant now, Duration delay = {});
   void note_delivery(const Packet& packet, Instant now);
 
   minibroker::sim::FaultPlan rules_;

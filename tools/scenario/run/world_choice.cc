@@ -28,8 +28,9 @@ std::optional<std::string> excessive_wait(const Scenario& scenario, const Varian
   std::optional<std::string> reason;
   Duration longest = wait_max;
   for (const Step& step : scenario.steps) {
-    if (step.verb->name != "clock.advance" || !step.runs_in(variant.name)) continue;
-    const Duration wait = step.arguments.duration("by").value_or(Duration{});
+    if (step.verb->kind != VerbKind::world || !step.runs_in(variant.name)) continue;
+    const Duration wait =
+        step.arguments.duration(step.verb->name == "slow" ? "latency" : "by").value_or(Duration{});
     if (wait <= longest) continue;
     longest = wait;
     reason = fmt::format("line {} waits {}s, and --max-wait is {}s", step.place.line,
