@@ -37,6 +37,7 @@ struct RunCommand {
   bool cleans = false;
   bool is_quiet = false;
   bool is_json = false;
+  bool is_incremental = false;
   bool shows_wire = false;
   bool shows_verbs = false;
   bool shows_schema = false;
@@ -118,6 +119,7 @@ int run_and_report(const RunCommand& command, const std::vector<scenario::Scenar
       html.is_open() ? [&page](std::string_view object) { page.add(object); }
                      : scenario::Report::Write());
   if (!command.shows_wire) report.fold_wire_traffic();
+  if (command.is_incremental) report.write_incremental_logs();
   bool is_reachable = true;
   const std::string run_name = options.run_name;
   for (std::size_t i = 0; i < scenarios.size(); ++i) {
@@ -191,6 +193,10 @@ void add_run(CLI::App& app, int& exit_code) {
       run_app->add_flag("--quiet", command->is_quiet, "Print one line per scenario");
   run_app->add_flag("--json", command->is_json, "Print one JSON object per step, and a summary")
       ->excludes(quiet);
+  run_app
+      ->add_flag("--incremental", command->is_incremental,
+                 "With --json, print only the changed end of a long log")
+      ->needs("--json");
   run_app->add_flag("--wire", command->shows_wire, "Print every request, response and message")
       ->excludes(quiet);
   run_app->add_flag("--schema", command->shows_schema,

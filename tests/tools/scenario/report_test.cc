@@ -111,6 +111,19 @@ TEST_CASE("Twice the steps give about twice the text and page", "[report]") {
   CHECK(large.page.size() < small.page.size() * 21 / 10);
 }
 
+TEST_CASE("JSON has whole logs unless it is incremental", "[report]") {
+  const bool is_incremental = GENERATE(false, true);
+  std::string last_step;
+  Report report(ReportMode::json, false, [&](std::string_view it) {
+    if (it.find("\"changes\"") != std::string_view::npos) last_step = it;
+  });
+  if (is_incremental) report.write_incremental_logs();
+  run_scenario(in_a_small_world("", many_transactions(10)), {}, report);
+  const auto log = nlohmann::json::parse(last_step)["changes"]["partitions"]["a-0"];
+  CHECK(log.contains("batches_from") == is_incremental);
+  CHECK(log["batches"].size() == (is_incremental ? 2 : 20));
+}
+
 TEST_CASE("JSON has a short log whole, and a long one from its first changed batch", "[report]") {
   SteppedRun stepped(in_a_small_world("", many_transactions(3)));
   StateTracker tracker;

@@ -12,6 +12,7 @@ constexpr std::size_t step_messages_max = 200;
 }  // namespace
 
 ClusterWatch::ClusterWatch(minibroker::Cluster& cluster, const Report& report) : cluster_(cluster) {
+  if (report.shows_whole_logs()) tracker_.report_whole_logs();
   if (!report.shows_timeline()) return;
   recorder_.emplace(cluster, report.shows_messages(),
                     [this](TimelineEvent event) { add(std::move(event)); });

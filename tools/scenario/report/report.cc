@@ -213,7 +213,8 @@ void Report::step_objects(const StepReport& step) {
   if (step.cluster)
     json["changes"] = changes_between(std::exchange(cluster_, *step.cluster), *step.cluster);
   if (mode_ == ReportMode::json) {
-    if (step.changes) json["changes"] = changes_json(*step.changes, whole_log_batches_max);
+    const std::size_t batches_max = is_incremental_ ? line_batches_max : SIZE_MAX;
+    if (step.changes) json["changes"] = changes_json(*step.changes, batches_max);
     write_(to_text(json) + "\n");
   }
   if (!record_) return;

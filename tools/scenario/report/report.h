@@ -56,6 +56,9 @@ class Report {
 
   // Text names a step's requests in one line, unless the step fails. The digest stays the same.
   void fold_wire_traffic() { is_wire_folded_ = true; }
+  // JSON steps have only the changed end of a long log, so that the output is linear in size.
+  void write_incremental_logs() { is_incremental_ = true; }
+  bool shows_whole_logs() const { return mode_ == ReportMode::json && !is_incremental_; }
   bool shows_timeline() const { return mode_ == ReportMode::text || record_; }
   bool shows_messages() const { return !is_wire_folded_ || record_; }
 
@@ -104,6 +107,7 @@ class Report {
   Write write_, record_;
   Digest digest_;
   bool is_wire_folded_ = false;
+  bool is_incremental_ = false;
   // Of the current variant.
   std::string file_, variant_, replay_;
   std::optional<Failure> failure_;  // the first

@@ -141,7 +141,7 @@ void StateTracker::update_log(const minibroker::Cluster& cluster, const TopicPar
     details.batch_count = batches.size();
     details.changed_from = first == 0 ? 0 : batches[first - 1].last_offset + 1;
     details.replicas = differing_replicas(cluster, state);
-    first = batches.size() <= whole_log_batches_max
+    first = reports_whole_logs_ || batches.size() <= line_batches_max
                 ? 0
                 : std::min(first, batches.size() - line_batches_max - 1);
     changes.changed.partitions.emplace_back(state).batches.assign(

@@ -11,6 +11,8 @@ namespace fencepost::scenario {
 
 class StateTracker {
  public:
+  // Changes come with all batches of a changed log, however long it is.
+  void report_whole_logs() { reports_whole_logs_ = true; }
   // Afterwards state() equals state_of(cluster). The first call reports everything as changed.
   StateChanges update(const minibroker::Cluster& cluster);
   const ClusterState& state() const { return state_; }
@@ -32,6 +34,7 @@ class StateTracker {
   LogScanner scanner_;
   std::map<TopicPartition, TrackedLog> logs_;
   std::int64_t metadata_version_ = -1;
+  bool reports_whole_logs_ = false;
 };
 
 }  // namespace fencepost::scenario

@@ -26,9 +26,8 @@ nlohmann::ordered_json changes_between(const ClusterState& before, const Cluster
 // The cluster as Fencepost.drawState() in tools/page takes it.
 nlohmann::ordered_json picture_of(const minibroker::Cluster& cluster);
 
-// Longer logs are not repeated in full after every step: in a line of text, and in JSON.
+// Longer logs are not repeated in full after every step: in text, and in incremental JSON.
 constexpr std::size_t line_batches_max = 12;
-constexpr std::size_t whole_log_batches_max = 256;
 
 struct ReplicaTail {
   int broker_id = 0;
