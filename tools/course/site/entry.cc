@@ -3,7 +3,6 @@
 #include <string>
 #include <string_view>
 
-#include "client/network/login.h"
 #include "tools/engine/engine.h"
 
 // Defined in imports.js.
@@ -18,14 +17,3 @@ extern "C" const char* respond(const char* request) {
   });
   return response.c_str();
 }
-
-#ifdef __EMSCRIPTEN__
-namespace fencepost::client {
-
-// Replaces login.cc, which needs threads and OpenSSL. No scenario logs in to a simulated cluster.
-Task<Duration> log_in(Connection&, const Clock&, SaslOptions, Duration) {
-  co_return invalid_argument("SASL is not available in the browser");
-}
-
-}  // namespace fencepost::client
-#endif

@@ -13,10 +13,16 @@ from libraries import LIBRARIES, fetch_sources, link_headers
 WANTED = re.compile(
     r"(protocol|client|fencing|minibroker|tools/(scenario|explore|simulation|grade|engine))/.*\.cc$"
 )
-# These need sockets, threads, processes or files. The linker reports it if the engine calls one of them.
+# These need sockets, threads, processes or OpenSSL.
 NATIVE_ONLY = re.compile(
-    r"minibroker/server/(?!control/state_json)|client/settings/|client/network/(token_|bearer_|login)"
-    r"|client/configuration|fencing/example/|tools/grade/batch/|tools/simulation/(?!hosted_)"
+    r"minibroker/server/(?!control/state_json)|client/network/(token_|bearer_|login)"
+    r"|client/settings/(\w+_settings|jaas|jks|key_store|pkcs12)|fencing/example/"
+    r"|tools/grade/batch/|tools/simulation/(?!hosted_)"
+)
+# Only TLS and SASL functions may stay undefined. A simulated cluster never calls them.
+SECURITY_FUNCTION = re.compile(
+    r"^(ASN1|BIO|CRYPTO|ERR|EVP|HMAC|OPENSSL|PEM|PKCS5|RAND|SSL|TLS|X509|a2i)"
+    r"|client\d+(log_in|read_sasl_settings|read_tls_settings)"
 )
 UNIT_BYTES_MAX = 230_000
 PRECOMPILED = """algorithm chrono deque functional map memory optional set span string unordered_map
@@ -36,8 +42,9 @@ rule compile
 rule link
   command = $$COMPILER_LAUNCHER em++ -O1 -fwasm-exceptions $in -o $out --no-entry $
     --js-library tree/tools/course/site/imports.js -sMODULARIZE -sEXPORT_NAME=createEngine $
-    -sENVIRONMENT=worker,node -sFILESYSTEM=0 -sALLOW_MEMORY_GROWTH -sSTACK_SIZE=8MB $
-    -Wl,--stack-first,--compress-relocations,--strip-debug,--error-limit=0 -sDYNAMIC_EXECUTION=0 $
+    -sENVIRONMENT=worker,node -sALLOW_MEMORY_GROWTH -sSTACK_SIZE=8MB $
+    -Wl,--stack-first,--compress-relocations,--strip-debug -sDYNAMIC_EXECUTION=0 $
+    -sERROR_ON_UNDEFINED_SYMBOLS=0 -sWARN_ON_UNDEFINED_SYMBOLS=0 $
     -sEXPORTED_FUNCTIONS=_respond,_free -sEXPORTED_RUNTIME_METHODS=stringToNewUTF8,UTF8ToString
   description = Linking $out
 build system.pch: compile system.h
@@ -89,6 +96,8 @@ def write_ninja_file(build: Path) -> None:
         flags = f"-DNDEBUG -I{folder} -I{folder}/include {library.flags}"
         steps |= {f"{file}.o": f"{file}\n  flags = {flags}" for file in files}
     for name, files in engine_units(build).items():
+        if any(b"parse_number<double>" in (build / file).read_bytes() for file in files):
+            files.insert(0, "tree/tools/course/site/parse_double.h")
         write_includes(build / f"{name}.cc", files)
         flags = "$engine_flags -include-pch system.pch"
         steps[f"{name}.o"] = f"{name}.cc | system.pch\n  flags = {flags}"
@@ -102,3 +111,6 @@ def build_module(build: Path, jobs: int) -> None:
     """Writes module.js and module.wasm into the build folder. Emscripten must be on the PATH."""
     write_ninja_file(build)
     subprocess.check_call(["ninja", "-C", build, f"-j{jobs}"])
+    undefined = re.findall(r"missing function: (\w+)", (build / "module.js").read_text())
+    if needed := [name for name in undefined if not SECURITY_FUNCTION.search(name)]:
+        raise ValueError(f"the engine calls functions that were not compiled: {', '.join(needed)}")
