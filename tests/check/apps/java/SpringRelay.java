@@ -1,0 +1,34 @@
+import java.util.Map;
+import java.util.UUID;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
+import org.springframework.kafka.core.DefaultKafkaProducerFactory;
+import org.springframework.kafka.core.KafkaTemplate;
+import org.springframework.kafka.listener.ContainerProperties;
+import org.springframework.kafka.listener.KafkaMessageListenerContainer;
+import org.springframework.kafka.listener.MessageListener;
+import org.springframework.kafka.transaction.KafkaTransactionManager;
+
+/** Copies "in" to "out" with a Spring Kafka listener container, one transaction per record. */
+public final class SpringRelay {
+  public static void main(String[] arguments) {
+    String servers = System.getenv("BOOTSTRAP_SERVERS");
+    var producers = new DefaultKafkaProducerFactory<>(
+        Map.of("bootstrap.servers", servers), new StringSerializer(), new StringSerializer());
+    producers.setTransactionIdPrefix("relay-" + UUID.randomUUID() + "-");
+    var consumers = new DefaultKafkaConsumerFactory<>(
+        Map.of("bootstrap.servers", servers, "group.id", "relay", "auto.offset.reset", "earliest",
+            "isolation.level", "read_committed"),
+        new StringDeserializer(), new StringDeserializer());
+    var template = new KafkaTemplate<>(producers);
+    MessageListener<String, String> listener = record -> template.send("out", record.key(), record.value());
+
+    var properties = new ContainerProperties("in");
+    properties.setKafkaAwareTransactionManager(new KafkaTransactionManager<>(producers));
+    properties.setMessageListener(listener);
+    var container = new KafkaMessageListenerContainer<>(consumers, properties);
+    Runtime.getRuntime().addShutdownHook(new Thread(container::stop));
+    container.start();
+  }
+}

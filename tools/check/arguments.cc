@@ -1,0 +1,118 @@
+#include "tools/check/arguments.h"
+
+#include <fmt/format.h>
+
+#include "client/settings/text_file.h"
+#include "minibroker/config/configuration.h"
+#include "minibroker/config/topic_configuration.h"
+#include "protocol/base/text.h"
+#include "tools/check/plan/plan.h"
+#include "tools/check/plan/record_lines.h"
+#include "tools/scenario/parse/settings.h"
+#include "tools/scenario/parse/values.h"
+
+namespace fencepost::check {
+
+namespace {
+
+constexpr int partition_count_max = 64;
+
+Result<minibroker::ClusterSettings> trial_cluster(const Arguments& arguments) {
+  const Result<minibroker::Era> era = scenario::era_named(arguments.as_version);
+  if (!era) return era.error();
+  minibroker::ClusterSettings settings;
+  settings.era = *era;
+  settings.seed = arguments.options.seed;
+  settings.broker_count = 3;
+  settings.connections_keep_order = true;
+  settings.num_partitions = 2;
+  settings.default_replication_factor = 2;
+  settings.offsets_topic_num_partitions = settings.transaction_state_log_num_partitions = 1;
+  settings.offsets_topic_replication_factor = settings.transaction_state_log_replication_factor = 2;
+  settings.auto_leader_rebalance_enable = false;
+  settings.group_initial_rebalance_delay = settings.group_consumer_assignment_interval = Duration();
+  settings.group_consumer_heartbeat_interval = milliseconds(500);
+  settings.group_min_session_timeout = milliseconds(1000);
+  settings.replica_fetch_backoff = milliseconds(50);
+  settings.transaction_abort_timed_out_transaction_cleanup_interval = milliseconds(1000);
+  // Retention would delete input with old timestamps in the middle of a run.
+  settings.log_initial_task_delay = std::chrono::hours(24);
+  for (const std::string& feature : arguments.features)
+    if (const Result<void> set = set_feature(settings, feature); !set) return set.error();
+  for (const std::string& assignment : arguments.configuration)
+    if (const Result<void> set = configure(settings, assignment); !set) return set.error();
+  return settings;
+}
+
+Result<void> add_topic(const std::string& text, minibroker::ClusterSettings& settings) {
+  std::vector<std::string> parts = split_at(text, ':');
+  minibroker::TopicSettings topic{parts[0], settings.num_partitions,
+                                  settings.default_replication_factor};
+  if (parts.size() > 1 && parts.back() == "compact") {
+    topic.config["cleanup.policy"] = "compact";
+    parts.pop_back();
+  }
+  if (parts.size() > 1) topic.partition_count = parse_number<int>(parts[1]).value_or(0);
+  if (parts.size() > 2 || topic.partition_count < 1 || topic.partition_count > partition_count_max)
+    return invalid_argument(fmt::format(
+        "write NAME[:PARTITIONS][:compact], with 1 to {} partitions", partition_count_max));
+  if (std::ranges::count(settings.topics, topic.name, &minibroker::TopicSettings::name) > 0)
+    return invalid_argument("the topic is named twice");
+  settings.topics.push_back(topic);
+  const auto problems = topic_problems(settings);
+  if (!problems.empty()) return invalid_argument(problems.begin()->second);
+  return {};
+}
+
+Error option_error(std::string_view option, const std::string& value, const Error& error) {
+  return invalid_argument(fmt::format("{} {}: {}", option, value, error.text));
+}
+
+}  // namespace
+
+Result<Options> parse_options(const Arguments& arguments) {
+  Options options = arguments.options;
+  Result<minibroker::ClusterSettings> cluster = trial_cluster(arguments);
+  if (!cluster) return cluster.error();
+  options.cluster = std::move(*cluster);
+  for (const auto& [option, list] :
+       {std::pair("--input", &arguments.inputs), std::pair("--output", &arguments.outputs),
+        std::pair("--topic", &arguments.topics)})
+    for (const std::string& text : *list) {
+      if (const Result<void> added = add_topic(text, options.cluster); !added)
+        return option_error(option, text, added.error());
+      if (list == &arguments.inputs) options.inputs.push_back(options.cluster.topics.back());
+      if (list == &arguments.outputs) options.outputs.push_back(options.cluster.topics.back().name);
+    }
+  for (const auto& [option, text, target] :
+       {std::tuple("--timeout", arguments.timeout, &options.timeout),
+        std::tuple("--settle", arguments.settle, &options.settle),
+        std::tuple("--budget", arguments.budget, &options.budget)}) {
+    const Result<Duration> duration = scenario::parse_duration(text);
+    if (!duration) return option_error(option, text, duration.error());
+    *target = std::min<Duration>(*duration, std::chrono::years(1));
+  }
+  if (options.settle <= Duration()) return invalid_argument("--settle must be longer than 0s");
+  if (options.timeout <= Duration()) return invalid_argument("--timeout must be longer than 0s");
+  for (const auto& [option, list] :
+       {std::pair("--only", &options.only), std::pair("--skip", &options.skip)})
+    for (const std::string& name : *list)
+      if (const Result<Faults> faults = parse_faults(name); !faults && !is_trial_pattern(name))
+        return option_error(option, name, faults.error());
+  const auto* comparison = std::ranges::find(comparison_names, arguments.comparison);
+  if (comparison == comparison_names.end())
+    return invalid_argument("--compare must be one of " + join(comparison_names, ", "));
+  options.comparison = static_cast<Comparison>(comparison - comparison_names.begin());
+  return options;
+}
+
+Result<Inputs> load_inputs(const Options& options, Instant now) {
+  if (options.records_file.empty()) return generate_inputs(options, to_timestamp(now));
+  const Result<std::string> text = client::read_setting_file(options.records_file, "--records");
+  if (!text) return text.error();
+  const Result<RecordList> records = parse_record_lines(*text, options, to_timestamp(now));
+  if (!records) return option_error("--records", options.records_file, records.error());
+  return inputs_from(*records);
+}
+
+}  // namespace fencepost::check

@@ -1,0 +1,260 @@
+#include "tools/check/checker.h"
+
+#include <fmt/format.h>
+#include <sys/resource.h>
+
+#include "protocol/base/text.h"
+#include "tools/check/job_pool.h"
+#include "tools/check/judge/learning.h"
+#include "tools/check/plan/plan.h"
+#include "tools/check/runner.h"
+
+namespace fencepost::check {
+
+namespace {
+
+constexpr std::size_t inconclusive_trials_max = 3;
+
+// Raises the soft limit, and returns it.
+double raise_open_file_limit() {
+  rlimit limit{};
+  getrlimit(RLIMIT_NOFILE, &limit);
+  limit.rlim_cur = std::max(limit.rlim_cur, std::min<rlim_t>(limit.rlim_max, 16384));
+  setrlimit(RLIMIT_NOFILE, &limit);
+  return static_cast<double>(limit.rlim_cur);
+}
+
+// A trial starts the program about twice, and may run two instances at once.
+std::size_t affordable_jobs(const Profile& profile) {
+  constexpr double cluster_cores = 0.01;
+  constexpr double files_per_trial = 80;
+  const double by_cpu = available_cores() / (1.3 * profile.busy_cores + cluster_cores);
+  const double by_memory = static_cast<double>(available_memory_bytes()) /
+                           static_cast<double>(3 * profile.memory_bytes + (32 << 20));
+  const double by_files = raise_open_file_limit() / files_per_trial;
+  return static_cast<std::size_t>(
+      std::clamp(std::min({std::max(by_cpu, 2.0), by_memory, by_files}), 1.0, 64.0));
+}
+
+// Orders trials by how little it takes to cause them.
+auto size_of(const TrialResult& trial) {
+  const Fault last = trial.faults.empty() ? Fault() : trial.faults.back();
+  return std::tuple(trial.faults.size(), last.action, last.point.has_value());
+}
+
+class Checker {
+ public:
+  Checker(const Options& options, const Inputs& inputs, const ShowProgress& show_progress)
+      : options_(options),
+        inputs_(inputs),
+        show_progress_(show_progress),
+        runner_(options, inputs) {}
+
+  Result<CheckResult> run() {
+    if (const Result<void> learned = learn_from_fault_free_runs(); !learned) return learned.error();
+    if (result_.reason.empty() && result_.trials.empty()) {
+      const std::vector<Faults> plan = plan_trials(options_, known_.profile);
+      if (plan.empty()) return invalid_argument("--only and --skip leave no trial; see --list");
+      for (const Faults& faults : plan) result_.trials.push_back({name_of(faults), faults});
+      if (options_.only_lists) return result_;
+      run_plan();
+      run_combinations(plan);
+      shrink();
+    }
+    decide();
+    return std::move(result_);
+  }
+
+ private:
+  Duration elapsed() const { return std::chrono::steady_clock::now() - started_at_; }
+
+  void wait_for_fewer_than(std::size_t jobs) {
+    do {
+      pool_.wait();
+      const std::size_t total = result_.trials.size();
+      show_progress_(fmt::format("{:.0f} s: {}", to_seconds(elapsed()), stage_) +
+                     (total == 0 ? ""
+                                 : fmt::format(", {} of {} done, {} running, {} failed",
+                                               total - result_.count(Status::not_run), total,
+                                               pool_.size(), result_.count(Status::violation))));
+    } while (pool_.size() >= jobs);
+  }
+
+  bool may_need_burst() const {
+    const auto may_select = [](const std::string& it) {
+      return it.starts_with("burst") || is_trial_pattern(it.substr(0, 5));
+    };
+    return !options_.only_lists && options_.verify_command.empty() &&
+           (options_.only.empty() || std::ranges::any_of(options_.only, may_select));
+  }
+
+  Result<void> learn_from_fault_free_runs() {
+    const std::array inputs{&inputs_.normal, &inputs_.by_partition, &inputs_.paced_burst};
+    std::vector<SavedRun> runs(may_need_burst() ? 3 : 2);
+    const SavedRun* failed = nullptr;
+    for (std::size_t index = 0; index < runs.size() && failed == nullptr; ++index) {
+      pool_.start([&, index](const std::stop_token& stop) {
+        runs[index] =
+            runner_.fault_free(fmt::format("fault-free-{}", index + 1), *inputs.at(index), stop);
+        return [&, index] {
+          if (!runs[index].run.problem || failed != nullptr) return;
+          failed = &runs[index];
+          pool_.cancel_all();
+        };
+      });
+      wait_for_fewer_than(jobs_);
+    }
+    wait_for_fewer_than(1);
+    result_.profile = known_.profile = runs[0].run.profile;
+    if (failed == nullptr) {
+      set_expectations(runs);
+      return {};
+    }
+    const Error problem = failed->run.problem.value_or(Error());
+    if (problem.kind == ErrorKind::invalid_argument) return problem;
+    if (!pool_.is_interrupted())
+      result_.trials.push_back(runner_.conclude(*failed, known_.profile));
+    result_.reason = problem.text;
+    return {};
+  }
+
+  void set_expectations(std::vector<SavedRun>& runs) {
+    const RecordList input = committed_records(inputs_.normal);
+    // Only the second run starts with empty topics, where there is nothing to skip.
+    const Output& complete = runs[known_.profile.starts_at_log_end ? 1 : 0].run.output;
+    for (const auto& [topic, records] : complete)
+      if (records.empty())
+        result_.notes.push_back("the program committed nothing to topic " + topic);
+    if (result_.notes.size() == complete.size()) {
+      const std::string written = join(known_.profile.written_topics, ", ");
+      result_.reason = join(std::exchange(result_.notes, {}), "; ") +
+                       (written.empty() ? "; if it needs particular input, give it --records"
+                                        : "; it sent records to " + written);
+      return;
+    }
+    known_.normal.output = complete;
+    if (options_.verify_command.empty()) {
+      const Result<Lesson> lesson = learn(input, complete, runs[1].run.output, options_.comparison);
+      if (!lesson) {
+        result_.reason = lesson.error().text;
+        return;
+      }
+      std::ranges::copy(lesson->notes, std::back_inserter(result_.notes));
+      known_.normal = lesson->expectation;
+      known_.burst = {runs.back().run.output, known_.normal.comparisons};
+      for (Run* it : {&runs[0].run, &runs[1].run})
+        it->findings = compare(known_.normal, it->output, false);
+    }
+    result_.input_count = input.size();
+    result_.expectation = known_.normal;
+    for (const SavedRun& it : runs)
+      if (!it.run.findings.empty()) result_.trials.push_back(runner_.conclude(it, known_.profile));
+  }
+
+  bool should_stop() const {
+    return pool_.is_interrupted() ||
+           (!options_.keeps_going &&
+            (result_.count(Status::violation) > 0 ||
+             result_.count(Status::inconclusive) >= inconclusive_trials_max));
+  }
+
+  void start_trial(std::size_t index) {
+    running_[index] = pool_.start(
+        [this, index, faults = result_.trials[index].faults](const std::stop_token& stop) {
+          return [this, index, trial = runner_.trial(faults, known_, stop)] {
+            result_.trials[index] = trial;
+            running_.erase(index);
+            if (trial.status != Status::violation || options_.keeps_going) return;
+            for (auto& [other, source] : running_)
+              if (size_of(result_.trials[other]) >= size_of(trial)) source.request_stop();
+          };
+        });
+    wait_for_fewer_than(jobs_);
+  }
+
+  // Does nothing if these faults have been tried.
+  void try_once(const Faults& faults) {
+    auto found = std::ranges::find(result_.trials, faults, &TrialResult::faults);
+    if (found == result_.trials.end())
+      found = result_.trials.insert(found, {name_of(faults), faults});
+    const auto index = static_cast<std::size_t>(found - result_.trials.begin());
+    if (found->status == Status::not_run && !running_.contains(index))
+      start_trial(index);
+    else
+      wait_for_fewer_than(jobs_);
+  }
+
+  void run_plan() {
+    stage_ = "trials";
+    const std::size_t affordable = affordable_jobs(known_.profile);
+    if (options_.jobs == 0) jobs_ = affordable;
+    for (std::size_t index = 0; index < result_.trials.size() && !should_stop(); ++index)
+      start_trial(index);
+    wait_for_fewer_than(1);
+  }
+
+  void run_combinations(const std::vector<Faults>& plan) {
+    stage_ = "combinations";
+    Random random(options_.seed, "combinations");
+    for (const Duration start = elapsed(); elapsed() - start < options_.budget && !should_stop();) {
+      const Faults faults = draw_combination(plan, random);
+      if (faults.empty()) break;
+      try_once(faults);
+    }
+    wait_for_fewer_than(1);
+  }
+
+  // Leaves out one fault at a time, for as long as the rest still fails.
+  void shrink() {
+    stage_ = "shrinking";
+    for (Faults smallest; !pool_.is_interrupted(); wait_for_fewer_than(1)) {
+      std::ranges::stable_sort(result_.trials, {}, size_of);
+      const TrialResult* failed = result_.first(Status::violation);
+      if (failed == nullptr || failed->faults.size() < 2 || failed->faults == smallest) return;
+      smallest = failed->faults;
+      for (std::ptrdiff_t index = 0; index < std::ssize(smallest) && !pool_.is_interrupted();
+           ++index) {
+        Faults rest = smallest;
+        rest.erase(rest.begin() + index);
+        try_once(rest);
+      }
+    }
+  }
+
+  void decide() {
+    result_.duration = elapsed();
+    if (result_.count(Status::violation) > 0)
+      result_.verdict = Status::violation;
+    else if (pool_.is_interrupted())
+      result_.reason = "interrupted";
+    else if (const TrialResult* open = result_.first(Status::inconclusive))
+      result_.reason = open->reason;
+    else if (result_.count(Status::passed) + result_.count(Status::kafka_hole) > 0)
+      result_.verdict = Status::passed;
+    else if (result_.reason.empty())
+      result_.reason = "no trial reached its fault";
+    if (result_.verdict == Status::passed && known_.profile.reads_uncommitted)
+      result_.notes.emplace_back("the program reads its input with read_uncommitted");
+  }
+
+  const Options& options_;
+  const Inputs& inputs_;
+  const ShowProgress& show_progress_;
+  Runner runner_;
+  Knowledge known_;
+  CheckResult result_;
+  std::string stage_ = "fault-free runs";
+  std::size_t jobs_ = options_.jobs > 0 ? static_cast<std::size_t>(options_.jobs) : 3;
+  std::map<std::size_t, std::stop_source> running_;  // by index in result_.trials
+  std::chrono::steady_clock::time_point started_at_ = std::chrono::steady_clock::now();
+  JobPool pool_;
+};
+
+}  // namespace
+
+Result<CheckResult> run_check(const Options& options, const Inputs& inputs,
+                              const ShowProgress& show_progress) {
+  return Checker(options, inputs, show_progress).run();
+}
+
+}  // namespace fencepost::check

@@ -1,0 +1,130 @@
+#include "tools/check/judge/comparison.h"
+
+#include <fmt/format.h>
+
+#include "protocol/base/terminal_text.h"
+#include "protocol/base/utf8.h"
+
+namespace fencepost::check {
+
+namespace {
+
+std::string shortened(const Nullable& bytes) {
+  constexpr std::size_t shown_bytes = 80;
+  std::string text = bytes ? readable(as_bytes(*bytes)) : "null";
+  if (text.size() > shown_bytes)
+    text = text.substr(0, utf8_size(text.substr(0, shown_bytes))) + "...";
+  return escape_controls(text);
+}
+
+Finding loss_of(TopicRecord record) {
+  record.offset = -1;
+  return {Harm::lost, std::move(record)};
+}
+
+Findings compare_counts(const RecordList& expected, const RecordList& actual) {
+  struct Tally {
+    int missing = 0;
+    const TopicRecord* first = nullptr;
+  };
+  std::map<Payload, Tally> tallies;
+  for (const TopicRecord& record : expected) ++tallies[record.payload].missing;
+  Findings findings;
+  for (const TopicRecord& record : actual) {
+    const auto found = tallies.find(record.payload);
+    if (found == tallies.end()) {
+      findings.push_back({Harm::unexpected, record});
+      continue;
+    }
+    Tally& tally = found->second;
+    if (tally.first == nullptr) tally.first = &record;
+    if (--tally.missing < 0)
+      findings.push_back({Harm::duplicated, record, "first at " + place_text(*tally.first)});
+  }
+  for (const TopicRecord& record : expected)
+    if (tallies[record.payload].missing-- > 0) findings.push_back(loss_of(record));
+  return findings;
+}
+
+using RecordsByKey = std::map<Nullable, std::vector<const TopicRecord*>>;
+
+RecordsByKey group_by_key(const RecordList& records) {
+  RecordsByKey groups;
+  for (const TopicRecord& record : records) groups[record.payload.key].push_back(&record);
+  return groups;
+}
+
+// Both lists have the same records. Kafka keeps no order for a key in several partitions.
+Findings compare_order(const RecordList& expected, const RecordList& actual) {
+  const auto is_spread = [](const auto& it) {
+    return it.front()->partition != it.back()->partition;
+  };
+  const RecordsByKey expected_groups = group_by_key(expected);
+  Findings findings;
+  for (const auto& [key, records] : group_by_key(actual)) {
+    const auto& wanted = expected_groups.at(key);
+    if (!key || is_spread(records) || is_spread(wanted)) continue;
+    const auto [got, due] =
+        std::ranges::mismatch(records, wanted, {}, &TopicRecord::payload, &TopicRecord::payload);
+    if (got != records.end())
+      findings.push_back({Harm::reordered, **got, "ahead of " + payload_text((*due)->payload)});
+  }
+  return findings;
+}
+
+// A key that ends in a tombstone equals a key that was never written.
+Findings compare_last_values(const RecordList& expected, const RecordList& actual) {
+  RecordsByKey unseen = group_by_key(expected);
+  Findings findings;
+  for (const auto& [key, records] : group_by_key(actual)) {
+    const auto wanted = unseen.extract(key);
+    const Nullable value = wanted ? wanted.mapped().back()->payload.value : std::nullopt;
+    if (records.back()->payload.value != value)
+      findings.push_back({Harm::wrong_value, *records.back(), "expected " + shortened(value)});
+  }
+  for (const auto& [key, records] : unseen)
+    if (records.back()->payload.value) findings.push_back(loss_of(*records.back()));
+  return findings;
+}
+
+}  // namespace
+
+bool is_irreparable(const Finding& finding) {
+  return finding.harm != Harm::lost && finding.harm != Harm::wrong_value &&
+         finding.harm != Harm::rejected;
+}
+
+Findings compare_topic(const RecordList& expected, const RecordList& actual, Comparison comparison,
+                       bool has_read_aborted) {
+  if (comparison == Comparison::last_value) return compare_last_values(expected, actual);
+  Findings findings = compare_counts(expected, actual);
+  if (has_read_aborted) {
+    for (Finding& it : findings)
+      if (it.harm != Harm::lost) it.harm = Harm::aborted;
+  } else if (comparison == Comparison::at_least_once) {
+    std::erase_if(findings, is_irreparable);
+  }
+  return findings.empty() && comparison == Comparison::exact ? compare_order(expected, actual)
+                                                             : findings;
+}
+
+Findings compare(const Expectation& expected, const Output& actual, bool has_read_aborted) {
+  Findings findings;
+  for (const auto& [topic, comparison] : expected.comparisons)
+    for (Finding& it :
+         compare_topic(expected.output.at(topic), actual.at(topic), comparison, has_read_aborted))
+      findings.push_back(std::move(it));
+  std::ranges::stable_sort(findings, {}, &Finding::harm);
+  return findings;
+}
+
+std::string payload_text(const Payload& payload) {
+  return shortened(payload.key) + "=" + shortened(payload.value);
+}
+
+std::string place_text(const TopicRecord& record) {
+  if (record.offset < 0) return record.partition.topic;
+  return fmt::format("{}@{}", to_string(record.partition), record.offset);
+}
+
+}  // namespace fencepost::check

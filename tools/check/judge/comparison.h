@@ -1,0 +1,37 @@
+// Compares the committed output of a run with the expected output.
+#pragma once
+
+#include "tools/check/options.h"
+#include "tools/check/records.h"
+
+namespace fencepost::check {
+
+enum class Harm { aborted, lost, duplicated, unexpected, reordered, wrong_value, rejected };
+
+struct Finding {
+  Harm harm = Harm::lost;
+  TopicRecord record;       // without an offset if lost; empty if --verify rejected the output
+  std::string detail = {};  // "first at out-0@3"
+};
+using Findings = std::vector<Finding>;
+
+// Whether further output cannot make up for it.
+bool is_irreparable(const Finding& finding);
+
+struct Expectation {
+  Output output;
+  std::map<std::string, Comparison> comparisons;  // by topic; never automatic
+};
+
+// `has_read_aborted`: the program has fetched aborted input, which explains surplus records.
+Findings compare_topic(const RecordList& expected, const RecordList& actual, Comparison comparison,
+                       bool has_read_aborted = false);
+// Sorted by harm.
+Findings compare(const Expectation& expected, const Output& actual, bool has_read_aborted);
+
+// "k1=100001", shortened and safe to print.
+std::string payload_text(const Payload& payload);
+// "out-0@3", or only the topic for a record without an offset.
+std::string place_text(const TopicRecord& record);
+
+}  // namespace fencepost::check

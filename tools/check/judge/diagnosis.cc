@@ -1,0 +1,219 @@
+#include "tools/check/judge/diagnosis.h"
+
+#include "tools/check/judge/evidence.h"
+#include "tools/check/plan/plan.h"
+
+namespace fencepost::check {
+
+using protocol::ApiKey;
+
+namespace {
+
+using Guess = std::optional<Diagnosis>;
+
+bool has_harm(const Violation& it, Harm harm) {
+  return std::ranges::count(it.findings, harm, &Finding::harm) > 0;
+}
+// An aggregate or a --verify command does not tell a loss from a surplus.
+bool may_have(const Violation& it, Harm harm) {
+  return has_harm(it, harm) || has_harm(it, Harm::wrong_value) || has_harm(it, Harm::rejected) ||
+         has_harm(it, Harm::unexpected);
+}
+
+// The first match after the first fault, or else the last one before it.
+SharedEntry near_fault(const Violation& it, const std::function<bool(const Entry&)>& matches) {
+  SharedEntry found;
+  bool is_after_fault = it.faults.empty();
+  for (const SharedEntry& entry : it.history) {
+    is_after_fault |= entry->kind == EntryKind::fault;
+    if (!matches(*entry)) continue;
+    found = entry;
+    if (is_after_fault) break;
+  }
+  return found;
+}
+SharedEntry near_fault(const Violation& it, ApiKey api) {
+  return near_fault(it, [api](const Entry& entry) { return entry.is(api); });
+}
+
+Guess guess_from_consumer_settings(const Violation& it) {
+  if (it.fault_free.reads_uncommitted && writes_aborted_input(it.faults))
+    return Diagnosis{"read-uncommitted",
+                     "The consumer fetches with read_uncommitted, so it processes aborted input. "
+                     "Set isolation.level=read_committed.",
+                     "01-visibility",
+                     {near_fault(it, ApiKey::fetch)}};
+  if (it.fault_free.starts_at_log_end)
+    return Diagnosis{"starts-at-latest",
+                     "Without a committed offset, the consumer starts at the end of the log and "
+                     "skips the input that is already there. Set auto.offset.reset=earliest.",
+                     "10-unstable-offsets",
+                     {near_fault(it, ApiKey::offset_fetch), near_fault(it, ApiKey::list_offsets)}};
+  if (it.fault_free.commits_one_too_low && may_have(it, Harm::duplicated))
+    return Diagnosis{"offset-off-by-one",
+                     "The committed offset is that of the last processed record, so a successor "
+                     "reads that record again. Commit its offset plus one.",
+                     "10-unstable-offsets",
+                     {near_fault(it, ApiKey::offset_fetch)}};
+  return std::nullopt;
+}
+
+Guess guess_without_transaction(const Violation& it) {
+  const SharedEntry write = near_fault(it, [&](const Entry& entry) {
+    return entry.is(ApiKey::produce) && entry.request.transactional_id.empty() &&
+           std::ranges::any_of(entry.request.topics, [&](const std::string& topic) {
+             return it.options.is_output(topic);
+           });
+  });
+  if (!write) return std::nullopt;
+  if (has_action(it.faults, Action::freeze))
+    return Diagnosis{
+        "unfenced-writer",
+        "Output is written outside a transaction, so nothing stops an instance that has "
+        "lost its partitions. Write it in a transaction that also commits the offsets.",
+        "02-two-owners",
+        {write}};
+  if (has_harm(it, Harm::lost))
+    return Diagnosis{"unacknowledged-output",
+                     "Offsets were committed for output that the broker never acknowledged. Flush "
+                     "and check every delivery result before committing, or use a transaction.",
+                     "11-crash-in-a-commit",
+                     {write, near_fault(it, ApiKey::offset_commit)}};
+  return Diagnosis{"no-transaction",
+                   "Output is written outside a transaction, so it stays when its input is "
+                   "processed again. Commit output and offsets in one transaction.",
+                   "01-visibility",
+                   {near_fault(it, ApiKey::offset_fetch)}};
+}
+
+Guess guess_from_offset_commits(const Violation& it) {
+  if (it.fault_free.sends(ApiKey::offset_commit))
+    return Diagnosis{"offsets-outside-transaction",
+                     "Offsets are committed with OffsetCommit, outside the transaction, so one can "
+                     "succeed without the other. Send them with sendOffsetsToTransaction, and set "
+                     "enable.auto.commit=false.",
+                     "11-crash-in-a-commit",
+                     {near_fault(it, ApiKey::offset_commit), near_fault(it, ApiKey::offset_fetch)}};
+  if (!may_have(it, Harm::duplicated)) return std::nullopt;
+  if (!it.fault_free.commits_all_offsets)
+    return Diagnosis{
+        "offsets-incomplete",
+        "Even without faults, the committed offsets do not cover the processed input. "
+        "Each transaction must commit the next offset of every partition that it read.",
+        "10-unstable-offsets",
+        {near_fault(it, ApiKey::offset_fetch)}};
+  const SharedEntry unfenced = near_fault(it, [](const Entry& entry) {
+    return entry.is(ApiKey::txn_offset_commit) && entry.slot == Slot::a && entry.succeeded() &&
+           entry.request.generation.value_or(-1) < 0;
+  });
+  if (unfenced && std::ranges::any_of(it.faults, needs_second_instance, &Fault::action))
+    return Diagnosis{
+        "no-generation",
+        "TxnOffsetCommit has generation -1, so the group cannot fence an instance that "
+        "has lost its partitions. Pass the consumer's current group metadata; without "
+        "a group, give a successor the same transactional.id.",
+        "06-unknown-generation",
+        {unfenced}};
+  return std::nullopt;
+}
+
+Guess guess_from_transactions(const Violation& it) {
+  if (History seen = abort_without_rewind(it.history); !seen.empty() && may_have(it, Harm::lost))
+    return Diagnosis{"no-rewind",
+                     "After a failed transaction, the program did not fetch its input again and "
+                     "committed later offsets. An abort does not move the consumer: seek back to "
+                     "the committed offsets.",
+                     "10-unstable-offsets", seen};
+  if (!may_have(it, Harm::duplicated)) return std::nullopt;
+  if (History seen = commit_without_offsets(it.history); !seen.empty())
+    return Diagnosis{"output-without-offsets",
+                     "A transaction committed output without offsets. Commit both together, and "
+                     "abort if sending the offsets fails.",
+                     "11-crash-in-a-commit", seen};
+  if (History seen = commit_across_rebalance(it.history); !seen.empty())
+    return Diagnosis{"commit-across-rebalance",
+                     "A transaction stayed open across a rebalance, and committed with the new "
+                     "generation. When partitions are revoked or lost, end the transaction and "
+                     "drop their buffered records.",
+                     "09-partitions-change-hands", seen};
+  const SharedEntry unknown = near_fault(it, [](const Entry& entry) {
+    return entry.request.is_commit == true && !entry.note.empty();
+  });
+  const bool is_stalled_commit = std::ranges::any_of(it.faults, [](const Fault& fault) {
+    return fault.action == Action::timeout && fault.point && fault.point->api == ApiKey::end_txn;
+  });
+  if (is_stalled_commit || (unknown && !has_action(it.faults, Action::kill)))
+    return Diagnosis{
+        "commit-outcome-unknown",
+        "The program repeated work after a commit that got no response in time, but "
+        "had taken effect. Retry the commit, or start again from the committed offsets.",
+        "11-crash-in-a-commit",
+        {unknown}};
+  const SharedEntry unstable = near_fault(it, [](const Entry& entry) {
+    return entry.slot == Slot::b && entry.request.requires_stable == false;
+  });
+  if (unstable)
+    return Diagnosis{
+        "unstable-offsets",
+        "The successor sent OffsetFetch without require_stable, so it did not wait for "
+        "offsets in an open transaction. Configure the consumer to fetch stable offsets.",
+        "10-unstable-offsets",
+        {unstable}};
+  return std::nullopt;
+}
+
+Diagnosis guess_from_findings(const Violation& it) {
+  if (has_harm(it, Harm::reordered))
+    return {"reordered",
+            "Records of one key were written out of order. Send and retry them in input order.",
+            "07-late-produce"};
+  if (has_harm(it, Harm::rejected))
+    return {"unknown", "The requests show no well-known mistake. See verify.log.", "01-visibility"};
+  if (may_have(it, Harm::lost) && may_have(it, Harm::duplicated))
+    return {"state-not-restored",
+            "Values differ from those of a fault-free run, so the program's state does not match "
+            "its offsets. Store the state in the transaction, and reload all of it after a start, "
+            "a rebalance or an abort.",
+            "03-recovery-bound",
+            {near_fault(it, ApiKey::offset_fetch)}};
+  if (has_harm(it, Harm::lost))
+    return {"offsets-ahead-of-output",
+            "Offsets were committed for input whose output was not. Look for an ignored send error "
+            "or full queue, and for a commit of position() while records are still buffered.",
+            "10-unstable-offsets",
+            {near_fault(it, ApiKey::fetch), near_fault(it, ApiKey::txn_offset_commit)}};
+  return {"reprocessed",
+          "Input was processed twice, and both results were committed. After a start, a rebalance "
+          "or an abort, drop buffered records and continue from the committed offsets.",
+          "09-partitions-change-hands",
+          {near_fault(it, ApiKey::offset_fetch)}};
+}
+
+Diagnosis best_guess(const Violation& it) {
+  if (is_kafka_hole(it.faults, it.options, it.fault_free))
+    return {
+        "late-end-txn",
+        "Without KIP-890, a producer keeps its epoch between transactions, so a late EndTxn ends "
+        "the next one. The remedy is a client with EndTxn v5 and transaction.version=2.",
+        "08-late-end"};
+  for (const auto guess : {guess_from_consumer_settings, guess_without_transaction,
+                           guess_from_offset_commits, guess_from_transactions})
+    if (const Guess diagnosis = guess(it)) return *diagnosis;
+  return guess_from_findings(it);
+}
+
+}  // namespace
+
+Diagnosis diagnose(const Violation& violation) {
+  Diagnosis diagnosis = best_guess(violation);
+  std::set<SharedEntry> chosen(diagnosis.evidence.begin(), diagnosis.evidence.end());
+  for (const SharedEntry& entry : trail_of(violation.findings.front(), violation.history))
+    chosen.insert(entry);
+  diagnosis.evidence.clear();
+  for (const SharedEntry& entry : violation.history)
+    if (entry->kind == EntryKind::fault || chosen.contains(entry))
+      diagnosis.evidence.push_back(entry);
+  return diagnosis;
+}
+
+}  // namespace fencepost::check

@@ -1,0 +1,31 @@
+// Names the likely mistake behind a violation, from the requests of the run. It explains a verdict
+// and never decides one.
+#pragma once
+
+#include <set>
+
+#include "tools/check/judge/comparison.h"
+#include "tools/check/plan/fault.h"
+#include "tools/check/profile.h"
+#include "tools/check/run/history.h"
+
+namespace fencepost::check {
+
+struct Diagnosis {
+  std::string id;  // stable, for scripts
+  std::string text;
+  std::string lab;
+  History evidence = {};  // the few entries that matter, in order
+};
+
+struct Violation {
+  const Options& options;
+  const Profile& fault_free;
+  const Faults& faults;
+  const Findings& findings;
+  const History& history;
+};
+
+Diagnosis diagnose(const Violation& violation);
+
+}  // namespace fencepost::check

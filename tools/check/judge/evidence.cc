@@ -1,0 +1,121 @@
+#include "tools/check/judge/evidence.h"
+
+#include "protocol/messages/produce.h"
+#include "tools/simulation/frames.h"
+
+namespace fencepost::check {
+
+using protocol::ApiKey;
+
+namespace {
+
+struct ObservedTransaction {
+  History writes;
+  SharedEntry rebalance;  // between the first write and the offsets
+  SharedEntry offsets;
+  SharedEntry end;
+
+  bool is_committed() const { return end && end->request.is_commit == true; }
+};
+
+// In the order of their first writes. A write outside a transaction counts as one without an end.
+std::vector<ObservedTransaction> transactions_in(const History& history) {
+  std::vector<ObservedTransaction> all;
+  std::map<std::string, std::map<std::string, std::size_t>> open;  // by process, transactional id
+  for (const SharedEntry& entry : history) {
+    if (!entry->succeeded()) continue;
+    auto& own = open[entry->process];
+    const std::string& id = entry->request.transactional_id;
+    if (entry->is(ApiKey::sync_group) || entry->is(ApiKey::consumer_group_heartbeat))
+      for (const auto& [other, index] : own)
+        if (!all[index].offsets) all[index].rebalance = entry;
+    const bool is_write = entry->is(ApiKey::produce);
+    const bool is_offsets = entry->is(ApiKey::txn_offset_commit);
+    if ((is_write || is_offsets) && own.emplace(id, all.size()).second) all.emplace_back();
+    if (!own.contains(id)) continue;
+    ObservedTransaction& transaction = all[own[id]];
+    if (is_write) transaction.writes.push_back(entry);
+    if (is_offsets) transaction.offsets = entry;
+    if (entry->is(ApiKey::end_txn)) transaction.end = entry;
+    if (transaction.end || id.empty() || entry->is(ApiKey::init_producer_id)) own.erase(id);
+  }
+  return all;
+}
+
+bool carries(const Entry& write, const Finding& finding) {
+  if (std::ranges::count(write.request.topics, finding.record.partition.topic) == 0) return false;
+  const auto is_wanted = [&](const protocol::Record& it) {
+    const Payload& wanted = finding.record.payload;
+    return to_nullable(it.key) == wanted.key &&
+           (finding.harm == Harm::wrong_value || to_nullable(it.value) == wanted.value);
+  };
+  const auto request = simulation::request_in<protocol::ProduceRequest>(write.frame);
+  for (const auto& topic : request.topic_data)
+    for (const auto& data : topic.partition_data) {
+      const auto batch =
+          protocol::RecordBatchView::open(data.records.value_or(protocol::Records()).bytes);
+      if (!batch) continue;
+      if (const auto records = batch->records();
+          records && std::ranges::any_of(*records, is_wanted))
+        return true;
+    }
+  return false;
+}
+
+}  // namespace
+
+History trail_of(const Finding& finding, const History& history) {
+  History previous;
+  History last;
+  for (const ObservedTransaction& it : transactions_in(history))
+    for (const SharedEntry& write : it.writes)
+      if (carries(*write, finding))
+        previous = std::exchange(last, History{write, it.offsets, it.end});
+  previous.insert(previous.end(), last.begin(), last.end());
+  std::erase(previous, nullptr);
+  return previous;
+}
+
+History abort_without_rewind(const History& history) {
+  struct Reading {
+    std::map<TopicPartition, std::int64_t> fetched;  // the first offset of the latest response
+    SharedEntry failure;
+    bool has_rewound = false;
+  };
+  std::map<std::string, Reading> processes;
+  for (const SharedEntry& entry : history) {
+    const auto& response = entry->response;
+    if (!response) continue;
+    Reading& it = processes[entry->process];
+    if (entry->is(ApiKey::fetch))
+      for (const auto& part : response->partitions) {
+        if (!part.offset) continue;
+        it.has_rewound |=
+            it.fetched.contains(part.partition) && *part.offset <= it.fetched[part.partition];
+        it.fetched[part.partition] = *part.offset;
+      }
+    const bool is_refused = !entry->request.transactional_id.empty() && !entry->succeeded() &&
+                            !is_retriable(response->error);
+    if (is_refused || entry->request.is_commit == false) it.failure = entry;
+    if (!entry->succeeded()) continue;
+    if (entry->is(ApiKey::txn_offset_commit) && it.failure && !it.has_rewound)
+      return {it.failure, entry};
+    if (entry->request.is_commit == true) it = {it.fetched, nullptr};
+  }
+  return {};
+}
+
+History commit_without_offsets(const History& history) {
+  for (const ObservedTransaction& it : transactions_in(history))
+    if (it.is_committed() && !it.offsets) return {it.writes.front(), it.end};
+  return {};
+}
+
+History commit_across_rebalance(const History& history) {
+  for (const ObservedTransaction& it : transactions_in(history))
+    if (it.is_committed() && it.rebalance)
+      return {it.writes.front(), it.rebalance, it.offsets, it.end};
+  return {};
+}
+
+}  // namespace fencepost::check

@@ -1,0 +1,18 @@
+// Searches a history for telling sequences of requests. Each function returns the requests of the
+// first match, or none.
+#pragma once
+
+#include "tools/check/judge/comparison.h"
+#include "tools/check/run/history.h"
+
+namespace fencepost::check {
+
+// The last two writes of the finding's record, and how their transactions ended.
+History trail_of(const Finding& finding, const History& history);
+
+// A process commits offsets after a failed transaction, without having fetched any record again.
+History abort_without_rewind(const History& history);
+History commit_without_offsets(const History& history);
+History commit_across_rebalance(const History& history);
+
+}  // namespace fencepost::check

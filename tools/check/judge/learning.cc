@@ -1,0 +1,130 @@
+#include "tools/check/judge/learning.h"
+
+#include <fmt/format.h>
+
+#include <set>
+
+namespace fencepost::check {
+
+namespace {
+
+// Finds the input record whose value an output record repeats, whole or as a number within it.
+class Provenance {
+ public:
+  explicit Provenance(const RecordList& input) : input_count_(input.size()) {
+    for (const TopicRecord& record : input)
+      if (record.payload.value) {
+        const auto [entry, is_new] = by_value_.emplace(*record.payload.value, &record);
+        if (!is_new) entry->second = nullptr;
+      }
+  }
+
+  const TopicRecord* source_of(const Payload& payload) const {
+    constexpr std::string_view digits = "0123456789";
+    if (!payload.value) return nullptr;
+    const std::string_view value = *payload.value;
+    if (by_value_.contains(value)) return by_value_.at(value);
+    for (std::size_t at = 0; (at = value.find_first_of(digits, at)) != std::string_view::npos;) {
+      const std::string_view number = value.substr(at, value.find_first_not_of(digits, at) - at);
+      if (by_value_.contains(number)) return by_value_.at(number);
+      at += number.size();
+    }
+    return nullptr;
+  }
+
+  // The share of the input that the records copy; 0 unless each copies a different input record.
+  double copied_share(const RecordList& records) const {
+    std::set<const TopicRecord*> sources{nullptr};
+    for (const TopicRecord& record : records)
+      if (!sources.insert(source_of(record.payload)).second) return 0;
+    return static_cast<double>(records.size()) / static_cast<double>(input_count_);
+  }
+
+  bool has_one_source_partition_per_key(const RecordList& records) const {
+    std::map<Nullable, TopicPartition> sources;
+    return std::ranges::all_of(records, [&](const TopicRecord& record) {
+      const TopicRecord* source = source_of(record.payload);
+      return source != nullptr &&
+             sources.emplace(record.payload.key, source->partition).first->second ==
+                 source->partition;
+    });
+  }
+
+ private:
+  std::size_t input_count_;
+  std::map<std::string_view, const TopicRecord*> by_value_;  // null if the value is ambiguous
+};
+
+RecordList distinct_records(const RecordList& first, const RecordList& second) {
+  std::set<Payload> seen;
+  RecordList records;
+  for (const RecordList* list : {&first, &second})
+    for (const TopicRecord& record : *list)
+      if (seen.insert(record.payload).second) records.push_back(record);
+  return records;
+}
+
+struct TopicLesson {
+  Comparison comparison;
+  RecordList expected;
+  std::string difference = {};
+};
+
+Result<TopicLesson> learn_topic(const RecordList& input, const RecordList& first,
+                                const RecordList& second, Comparison requested) {
+  using enum Comparison;
+  const auto agree = [&](Comparison it) {
+    return compare_topic(first, second, it).empty() && compare_topic(second, first, it).empty();
+  };
+  const Comparison strictest = requested == automatic ? exact : requested;
+  if (agree(strictest)) return TopicLesson{strictest, first};
+
+  const Provenance provenance(input);
+  const RecordList distinct = distinct_records(first, second);
+  const double copied = provenance.copied_share(distinct);
+  if (strictest == exact && agree(any_order)) {
+    if (copied > 0 && provenance.has_one_source_partition_per_key(first))
+      return TopicLesson{exact, first, "in order per key; --compare any-order accepts that"};
+    if (requested == automatic)
+      return TopicLesson{any_order, first, "in order per key, so order is not checked"};
+  }
+  const bool has_keys = std::ranges::all_of(
+      distinct, [](const TopicRecord& it) { return it.payload.key.has_value(); });
+  const bool is_table = has_keys && agree(last_value) && copied < 1;
+  if (is_table && requested == automatic)
+    return TopicLesson{last_value, first,
+                       "in intermediate values, so only last values are checked"};
+  // A join may depend on which topic is read first, so this holds for a single input only.
+  const bool has_one_topic = std::ranges::all_of(
+      input, [&](const TopicRecord& it) { return it.partition.topic == input[0].partition.topic; });
+  if (!is_table && has_one_topic && copied > 0.5 && !agree(any_order) && requested != last_value)
+    return TopicLesson{requested == at_least_once ? requested : any_order, distinct,
+                       "in which input records they copied, or how often"};
+
+  const Finding example =
+      compare_topic(first, second, strictest == last_value ? last_value : exact).front();
+  return invalid_argument(fmt::format(
+      "({} and {} records; one difference is {}); {}", first.size(), second.size(),
+      payload_text(example.record.payload),
+      is_table           ? "try --compare last-value"
+      : agree(any_order) ? "try --compare any-order"
+                         : "if the output depends on time or chance, judge it with --verify"));
+}
+
+}  // namespace
+
+Result<Lesson> learn(const RecordList& input, const Output& first, const Output& second,
+                     Comparison requested) {
+  Lesson lesson;
+  for (const auto& [topic, records] : first) {
+    Result<TopicLesson> learned = learn_topic(input, records, second.at(topic), requested);
+    const std::string opening = "two fault-free runs differ on topic " + topic + " ";
+    if (!learned) return invalid_argument(opening + learned.error().text);
+    if (!learned->difference.empty()) lesson.notes.push_back(opening + learned->difference);
+    lesson.expectation.comparisons[topic] = learned->comparison;
+    lesson.expectation.output[topic] = std::move(learned->expected);
+  }
+  return lesson;
+}
+
+}  // namespace fencepost::check

@@ -1,0 +1,19 @@
+// Derives the expected output from two fault-free runs. They got the same records in different
+// batches and partition order, so whatever differs between them cannot be demanded of a trial.
+#pragma once
+
+#include "tools/check/judge/comparison.h"
+
+namespace fencepost::check {
+
+struct Lesson {
+  Expectation expectation;
+  std::vector<std::string> notes;  // how the runs differ, and what follows from it
+};
+
+// If a run has plainly lost, duplicated or reordered records, it fails the returned expectation.
+// The error says how the runs differ when no comparison fits both.
+Result<Lesson> learn(const RecordList& input, const Output& first, const Output& second,
+                     Comparison requested);
+
+}  // namespace fencepost::check

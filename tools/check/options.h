@@ -1,0 +1,51 @@
+// The validated options of one `fencepost check`.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "minibroker/settings.h"
+
+namespace fencepost::check {
+
+enum class Comparison { automatic, exact, any_order, last_value, at_least_once };
+constexpr std::array<std::string_view, 5> comparison_names{"auto", "exact", "any-order",
+                                                           "last-value", "at-least-once"};
+
+struct Options {
+  std::vector<std::string> command;
+  std::vector<minibroker::TopicSettings> inputs;
+  std::vector<std::string> outputs;
+  minibroker::ClusterSettings cluster;
+  std::string records_file;
+  std::size_t burst_records = 1200;
+
+  Comparison comparison = Comparison::automatic;
+  std::string verify_command;
+  Duration timeout = std::chrono::seconds(60);  // without progress
+  Duration settle = std::chrono::seconds(2);    // of silence, before output counts as complete
+
+  std::vector<std::string> only;  // trial names or glob patterns
+  std::vector<std::string> skip;
+  Duration budget{};
+  std::uint64_t seed = 1;
+  int jobs = 0;  // 0: by the CPU and memory that the program needs
+  bool is_quick = false;
+  bool is_single_instance = false;
+  bool is_strict = false;
+  bool keeps_going = false;
+  bool only_lists = false;
+
+  std::filesystem::path logs;
+  std::vector<std::string> replay_prefix;  // the command line without trial selection and program
+
+  bool is_input(const std::string& topic) const {
+    return std::ranges::count(inputs, topic, &minibroker::TopicSettings::name) > 0;
+  }
+  bool is_output(const std::string& topic) const { return std::ranges::count(outputs, topic) > 0; }
+};
+
+}  // namespace fencepost::check

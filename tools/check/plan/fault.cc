@@ -1,0 +1,199 @@
+#include "tools/check/plan/fault.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "protocol/base/text.h"
+
+namespace fencepost::check {
+
+using protocol::ApiKey;
+using protocol::ErrorCode;
+
+namespace {
+
+struct ActionWords {
+  std::string_view name;
+  std::string_view description;
+  bool needs_point = false;
+};
+
+// In the order of Action.
+constexpr auto action_words = std::to_array<ActionWords>({
+    {"aborted-input", "write an aborted transaction to the input"},
+    {"open-input-abort", "keep a transaction open in the input, and abort it later"},
+    {"open-input-commit", "keep a transaction open in the input, and commit it later"},
+    {"burst", "send a burst of input"},
+    {"restart", "restart the program with SIGTERM"},
+    {"kill", "kill the program"},
+    {"error", "respond with ", true},
+    {"disconnect", "close the connection", true},
+    {"expire-session", "expire the group session"},
+    {"expire-transaction", "time the transaction out", true},
+    {"move-coordinator", "move the coordinators to another broker"},
+    {"move-leader", "elect other partition leaders"},
+    {"join", "let a second instance join the group"},
+    {"leave", "let a second instance leave the group"},
+    {"freeze", "freeze the program"},
+    {"slow", "slow the broker down", true},
+    {"timeout", "stall until the client times out", true},
+    {"late-duplicate", "delay a request into the next transaction", true},
+});
+static_assert(action_words.size() == static_cast<std::size_t>(Action::late_duplicate) + 1);
+
+constexpr auto error_table = std::to_array<InjectableError>({
+    {ApiKey::add_partitions_to_txn, Phase::before, ErrorCode::topic_authorization_failed},
+    {ApiKey::add_partitions_to_txn, Phase::before, ErrorCode::invalid_producer_id_mapping},
+    {ApiKey::produce, Phase::before, ErrorCode::topic_authorization_failed},
+    {ApiKey::produce, Phase::before, ErrorCode::unknown_server_error},
+    {ApiKey::produce, Phase::before, ErrorCode::transaction_abortable, 11},
+    {ApiKey::produce, Phase::before, ErrorCode::not_enough_replicas},
+    {ApiKey::produce, Phase::after, ErrorCode::not_enough_replicas_after_append},
+    {ApiKey::add_offsets_to_txn, Phase::before, ErrorCode::group_authorization_failed},
+    {ApiKey::txn_offset_commit, Phase::before, ErrorCode::group_authorization_failed},
+    {ApiKey::txn_offset_commit, Phase::before, ErrorCode::topic_authorization_failed},
+    {ApiKey::txn_offset_commit, Phase::before, ErrorCode::transaction_abortable, 4},
+    {ApiKey::end_txn, Phase::after, ErrorCode::coordinator_not_available},
+    {ApiKey::offset_commit, Phase::before, ErrorCode::group_authorization_failed},
+    {ApiKey::offset_commit, Phase::after, ErrorCode::coordinator_not_available},
+    {ApiKey::offset_fetch, Phase::before, ErrorCode::coordinator_load_in_progress},
+});
+
+const ActionWords& words_of(Action action) {
+  return action_words.at(static_cast<std::size_t>(action));
+}
+
+std::string_view phase_name(Phase phase) {
+  return phase == Phase::before ? "before" : "after";
+}
+
+// Removes the separator and what follows from the text, and returns what follows.
+std::optional<std::string> cut_suffix(std::string& text, char separator) {
+  const std::size_t at = text.find(separator);
+  if (at == std::string::npos) return std::nullopt;
+  std::string suffix = text.substr(at + 1);
+  text.resize(at);
+  return suffix;
+}
+
+Result<Point> parse_point(std::string text) {
+  Point point;
+  point.occurrence = parse_number<int>(cut_suffix(text, '@').value_or("1")).value_or(0);
+  if (point.occurrence < 1) return invalid_argument("@ must be followed by a number from 1");
+  point.topic = cut_suffix(text, '/').value_or("");
+  const protocol::Api* api = protocol::find_api(cut_suffix(text, ':').value_or(""));
+  if (api == nullptr || (text != "before" && text != "after"))
+    return invalid_argument("expected before or after and a request, as in kill:after:EndTxn");
+  point.phase = text == "before" ? Phase::before : Phase::after;
+  point.api = api->key;
+  return point;
+}
+
+Result<ErrorCode> parse_injected_error(const std::string& name, const Point& point) {
+  std::vector<std::string> known;
+  for (const InjectableError& it : error_table) {
+    if (it.api != point.api || it.phase != point.phase) continue;
+    if (to_string(it.error) == name) return it.error;
+    known.push_back("error=" + to_string(it.error));
+  }
+  return invalid_argument(known.empty() ? "no error is injected there"
+                                        : "the errors there are " + join(known, ", "));
+}
+
+Result<Fault> parse_fault(std::string text) {
+  const std::optional<std::string> where = cut_suffix(text, ':');
+  const std::string error = text.starts_with("error") ? cut_suffix(text, '=').value_or("") : "";
+  const auto* words = std::ranges::find(action_words, text, &ActionWords::name);
+  if (words == action_words.end()) {
+    std::array<std::string_view, action_words.size()> names;
+    std::ranges::transform(action_words, names.begin(), &ActionWords::name);
+    return invalid_argument("unknown fault '" + text + "'; the faults are " + join(names, ", "));
+  }
+  const auto action = static_cast<Action>(words - action_words.begin());
+  if (!where && words->needs_point)
+    return invalid_argument(fmt::format("{0} needs a request, as in {0}:before:EndTxn", text));
+  if (!where) return Fault{action};
+  if (changes_input(action)) return invalid_argument(text + " takes no request");
+  const Result<Point> point = parse_point(*where);
+  if (!point) return point.error();
+  if (action == Action::late_duplicate &&
+      (point->phase != Phase::before || point->api != ApiKey::end_txn))
+    return invalid_argument("write late-duplicate:before:EndTxn");
+  if (action != Action::error) return Fault{action, *point};
+  const Result<ErrorCode> code = parse_injected_error(error, *point);
+  if (!code) return code.error();
+  return Fault{action, *point, *code};
+}
+
+}  // namespace
+
+std::span<const InjectableError> injectable_errors() {
+  return error_table;
+}
+
+bool has_action(const Faults& faults, Action action) {
+  return std::ranges::count(faults, action, &Fault::action) > 0;
+}
+
+bool is_data_request(ApiKey api) {
+  return api == ApiKey::fetch || api == ApiKey::add_partitions_to_txn || api == ApiKey::produce ||
+         api == ApiKey::add_offsets_to_txn || api == ApiKey::txn_offset_commit ||
+         api == ApiKey::end_txn || api == ApiKey::offset_commit;
+}
+
+bool is_heartbeat(ApiKey api) {
+  return api == ApiKey::heartbeat || api == ApiKey::consumer_group_heartbeat;
+}
+
+bool strikes_at_startup(const Fault& fault) {
+  return fault.point && !is_data_request(fault.point->api) && !is_heartbeat(fault.point->api);
+}
+
+std::string_view name_of(Action action) {
+  return words_of(action).name;
+}
+
+std::string name_of(const Faults& faults) {
+  std::vector<std::string> names;
+  for (const auto& [action, point, error] : faults) {
+    std::string& name = names.emplace_back(name_of(action));
+    if (action == Action::error) name += "=" + to_string(error);
+    if (!point) continue;
+    name += fmt::format(":{}:{}", phase_name(point->phase), to_string(point->api));
+    if (!point->topic.empty()) name += "/" + point->topic;
+    if (point->occurrence > 1) name += fmt::format("@{}", point->occurrence);
+  }
+  return join(names, "+");
+}
+
+std::string describe(const Faults& faults) {
+  std::vector<std::string> parts;
+  for (const auto& [action, point, error] : faults) {
+    std::string& text = parts.emplace_back(words_of(action).description);
+    if (action == Action::error) text += to_string(error);
+    if (point) {
+      text += fmt::format(" {} {}", phase_name(point->phase), to_string(point->api));
+      if (point->occurrence > 1) text += fmt::format(" number {}", point->occurrence);
+      if (!point->topic.empty()) text += " for " + point->topic;
+      text += " takes effect";
+    }
+    if (action == Action::freeze) text += ", until a successor has taken over";
+  }
+  return parts.empty() ? "none" : join(parts, "; then ");
+}
+
+Result<Faults> parse_faults(std::string_view name) {
+  Faults faults;
+  for (const std::string& part : split_at(name, '+')) {
+    const Result<Fault> fault = parse_fault(part);
+    if (!fault) return fault.error();
+    if (changes_input(fault->action) && !faults.empty())
+      return invalid_argument(part + " must be the first fault of a trial");
+    faults.push_back(*fault);
+  }
+  return faults;
+}
+
+}  // namespace fencepost::check

@@ -1,0 +1,90 @@
+// Faults and their names. A trial is a sequence of faults, such as "restart+kill:after:EndTxn".
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "protocol/api.h"
+#include "protocol/base/result.h"
+#include "protocol/error_code.h"
+
+namespace fencepost::check {
+
+// From the simplest to the most involved: a report prefers the first that fails.
+enum class Action {
+  aborted_input,
+  open_input_abort,
+  open_input_commit,
+  burst,
+  restart,
+  kill,
+  error,
+  disconnect,
+  expire_session,
+  expire_transaction,
+  move_coordinator,
+  move_leader,
+  join,
+  leave,
+  freeze,
+  slow,
+  timeout,
+  late_duplicate,
+};
+
+// Relative to the moment at which a request takes effect in the broker.
+enum class Phase { before, after };
+
+struct Point {
+  Phase phase = Phase::before;
+  protocol::ApiKey api = protocol::ApiKey::produce;
+  std::string topic = {};  // empty: any
+  int occurrence = 1;
+  bool operator==(const Point&) const = default;
+};
+
+struct Fault {
+  Action action = Action::kill;
+  std::optional<Point> point = {};  // none: at once
+  protocol::ErrorCode error = protocol::ErrorCode::none;
+  bool operator==(const Fault&) const = default;
+};
+using Faults = std::vector<Fault>;
+
+// An error that a broker can return with no other trace in the cluster's state. Errors of fencing
+// and rebalancing are not here: other faults bring about their causes.
+struct InjectableError {
+  protocol::ApiKey api;
+  Phase phase;
+  protocol::ErrorCode error;
+  int api_version_min = 0;
+};
+std::span<const InjectableError> injectable_errors();
+
+constexpr bool changes_input(Action action) {
+  return action <= Action::burst;
+}
+constexpr bool needs_second_instance(Action action) {
+  return action == Action::join || action == Action::leave || action == Action::freeze;
+}
+bool has_action(const Faults& faults, Action action);
+inline bool writes_aborted_input(const Faults& faults) {
+  return has_action(faults, Action::aborted_input) || has_action(faults, Action::open_input_abort);
+}
+
+// Whether the request reads, writes or commits records.
+bool is_data_request(protocol::ApiKey api);
+bool is_heartbeat(protocol::ApiKey api);
+// Whether the fault strikes at a request that a running program need not send again.
+bool strikes_at_startup(const Fault& fault);
+
+std::string_view name_of(Action action);
+std::string name_of(const Faults& faults);
+// "kill the program after EndTxn takes effect"
+std::string describe(const Faults& faults);
+// The reverse of name_of(). Error: invalid_argument.
+Result<Faults> parse_faults(std::string_view name);
+
+}  // namespace fencepost::check

@@ -1,0 +1,146 @@
+#include "tools/check/plan/input.h"
+
+#include <functional>
+
+namespace fencepost::check {
+
+namespace {
+
+constexpr std::size_t wave_count = 8;
+constexpr std::size_t settled_wave_count = 3;
+constexpr int aborted_per_partition = 4;
+
+class WaveGenerator {
+ public:
+  WaveGenerator(const Options& options, std::int64_t timestamp)
+      : options_(options), timestamp_(timestamp) {}
+
+  // Every partition gets a key of all waves, a key shared with each neighbouring wave and a key of
+  // this wave alone. Keys that end keep a lost or stale value visible in the last value per key.
+  Input generate(std::size_t burst_records) {
+    Input input(wave_count);
+    for (std::size_t wave = 0; wave < wave_count; ++wave) {
+      RecordList& records = input[wave].records;
+      for (std::size_t key = 0; wave == 1 && records.size() < burst_records; ++key)
+        add(key % 2 == 0 ? 0 : 2 * wave_count + 2 + key / 2, records);
+      for (const std::size_t key : {0UL, 2 * wave + 1, 2 * wave + 2, 0UL, 2 * wave + 3})
+        add(key, records);
+    }
+    return input;
+  }
+
+ private:
+  void add(std::size_t key_index, RecordList& records) {
+    for (const minibroker::TopicSettings& topic : options_.inputs)
+      for (int index = 0; index < topic.partition_count; ++index) {
+        ++record_count_;
+        records.push_back(
+            {{topic.name, index},
+             {key_in(topic, index, key_index), std::to_string(100000 + record_count_)},
+             timestamp_ + record_count_});
+      }
+  }
+
+  std::string key_in(const minibroker::TopicSettings& topic, int partition, std::size_t index) {
+    const std::vector<std::string>& keys = keys_[{topic.name, partition}];
+    while (keys.size() <= index) {
+      const std::string key = "k" + std::to_string(++key_counts_[topic.name]);
+      keys_[{topic.name, partition_for_key(key, topic.partition_count)}].push_back(key);
+    }
+    return keys[index];
+  }
+
+  const Options& options_;
+  std::int64_t timestamp_;
+  std::int64_t record_count_ = 0;
+  std::map<TopicPartition, std::vector<std::string>> keys_;
+  std::map<std::string, int> key_counts_;
+};
+
+Input split_evenly(const RecordList& records, std::size_t count) {
+  Input input(std::min(count, records.size()));
+  for (std::size_t index = 0; index < records.size(); ++index)
+    input[index * input.size() / records.size()].records.push_back(records[index]);
+  return input;
+}
+
+void copy_as_aborted(Wave& wave) {
+  std::map<TopicPartition, int> counts;
+  for (const TopicRecord& record : wave.records)
+    if (++counts[record.partition] <= aborted_per_partition) wave.aborted.push_back(record);
+}
+
+Input one_partition_at_a_time(const Input& input) {
+  std::map<TopicPartition, std::map<std::size_t, Wave>, std::greater<>> parts;
+  for (std::size_t wave = 0; wave < input.size(); ++wave) {
+    for (const TopicRecord& it : input[wave].records)
+      parts[it.partition][wave].records.push_back(it);
+    for (const TopicRecord& it : input[wave].aborted)
+      parts[it.partition][wave].aborted.push_back(it);
+  }
+  Input result{Wave{.records = {}, .pause = Pause::until_settled}};
+  for (auto& [partition, waves] : parts) {
+    for (auto& [index, wave] : waves) result.push_back(std::move(wave));
+    result.back().pause = Pause::until_settled;
+  }
+  return result;
+}
+
+Inputs with_pacing(Input normal, Input burst) {
+  const RecordList records = committed_records(burst);
+  Input paced = split_evenly(records, std::min<std::size_t>(records.size() / 24 + 1, 200));
+  for (Wave& wave : paced) wave.pause = Pause::until_written;
+  paced.front().pause = Pause::until_settled;
+  for (std::size_t wave = 0; wave < normal.size(); ++wave)
+    normal[wave].pause = wave < settled_wave_count ? Pause::until_settled : Pause::until_written;
+  Input by_partition = one_partition_at_a_time(normal);
+  return {std::move(normal), std::move(by_partition), std::move(burst), std::move(paced)};
+}
+
+}  // namespace
+
+Inputs generate_inputs(const Options& options, std::int64_t timestamp) {
+  Input normal = WaveGenerator(options, timestamp).generate(0);
+  copy_as_aborted(normal[1]);
+  for (TopicRecord& record : normal[1].aborted)
+    record.payload.value = "99" + record.payload.value.value_or("");
+  return with_pacing(std::move(normal),
+                     WaveGenerator(options, timestamp).generate(options.burst_records));
+}
+
+Inputs inputs_from(const RecordList& records) {
+  FENCEPOST_CHECK(records.size() >= input_records_min);
+  Input normal = split_evenly(records, wave_count);
+  Input burst = normal;
+  for (; burst.size() > 4; burst.erase(burst.begin() + 2))
+    std::ranges::copy(burst[2].records, std::back_inserter(burst[1].records));
+  copy_as_aborted(normal[1]);
+  return with_pacing(std::move(normal), std::move(burst));
+}
+
+RecordList committed_records(const Input& input) {
+  RecordList records;
+  for (const Wave& wave : input) std::ranges::copy(wave.records, std::back_inserter(records));
+  return records;
+}
+
+// MurmurHash2 with Kafka's seed.
+int partition_for_key(std::string_view key, int partition_count) {
+  constexpr std::uint32_t factor = 0x5bd1e995;
+  const auto little_endian = [](std::string_view bytes) {
+    std::uint32_t word = 0;
+    for (std::size_t at = 0; at < bytes.size(); ++at)
+      word |= std::uint32_t{static_cast<std::uint8_t>(bytes[at])} << (8 * at);
+    return word;
+  };
+  std::uint32_t hash = 0x9747b28c ^ static_cast<std::uint32_t>(key.size());
+  for (; key.size() >= 4; key.remove_prefix(4)) {
+    const std::uint32_t word = little_endian(key.substr(0, 4)) * factor;
+    hash = (hash * factor) ^ ((word ^ (word >> 24)) * factor);
+  }
+  if (!key.empty()) hash = (hash ^ little_endian(key)) * factor;
+  hash = (hash ^ (hash >> 13)) * factor;
+  return static_cast<int>((hash ^ (hash >> 15)) & 0x7fffffff) % partition_count;
+}
+
+}  // namespace fencepost::check

@@ -1,0 +1,43 @@
+// The input of a run, in waves. A record has the same partition, offset and timestamp in all runs
+// that are compared, because output may depend on them.
+#pragma once
+
+#include <vector>
+
+#include "tools/check/options.h"
+#include "tools/check/records.h"
+
+namespace fencepost::check {
+
+// What a fault-free run waits for after a wave.
+enum class Pause { none, until_written, until_settled };
+
+struct Wave {
+  RecordList records;
+  // Written ahead of `records` by the trials with aborted input. All other runs fill these offsets
+  // with the markers of empty transactions.
+  RecordList aborted = {};
+  Pause pause = Pause::none;
+};
+using Input = std::vector<Wave>;
+
+struct Inputs {
+  Input normal;
+  Input by_partition;  // the same records, one partition after another from the last
+  Input burst;         // its second wave is large
+  Input paced_burst;   // the same records in small waves
+};
+
+// One record each before, during and after a fault.
+constexpr std::size_t input_records_min = 3;
+
+// Values are distinct decimal numbers, which also parse as JSON.
+Inputs generate_inputs(const Options& options, std::int64_t timestamp);
+Inputs inputs_from(const RecordList& records);
+
+RecordList committed_records(const Input& input);
+
+// The partition that Kafka's Java producer chooses.
+int partition_for_key(std::string_view key, int partition_count);
+
+}  // namespace fencepost::check

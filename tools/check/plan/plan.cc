@@ -1,0 +1,199 @@
+#include "tools/check/plan/plan.h"
+
+#include <fnmatch.h>
+
+namespace fencepost::check {
+
+using protocol::ApiKey;
+
+namespace {
+
+bool is_in_transaction(const Point& point) {
+  if (point.api == ApiKey::add_partitions_to_txn) return point.phase == Phase::after;
+  if (point.api == ApiKey::end_txn) return point.phase == Phase::before;
+  return point.api != ApiKey::fetch && point.api != ApiKey::offset_commit;
+}
+
+class Planner {
+ public:
+  Planner(const Options& options, const Profile& profile) : options_(options), profile_(profile) {}
+
+  std::vector<Faults> plan() && {
+    add_quick_trials();
+    if (options_.is_quick) return std::move(trials_);
+    const std::ptrdiff_t quick_count = std::ssize(trials_);
+    for (const auto& [api, version] : profile_.api_versions)
+      for (const Phase phase : {Phase::before, Phase::after}) add_at({phase, api});
+    for (const InjectableError& it : injectable_errors()) add_error(it);
+    if (profile_.written_topics.size() > 1)
+      for (const std::string& topic : profile_.written_topics)
+        for (const char* fault :
+             {"kill:after", "freeze:before", "error=TOPIC_AUTHORIZATION_FAILED:before"})
+          add_named(fault + (":Produce/" + topic));
+    for (const char* name :
+         {"kill", "freeze", "open-input-commit", "burst", "burst+join:after:Produce",
+          "burst+error=TOPIC_AUTHORIZATION_FAILED:before:Produce@2",
+          "burst+disconnect:before:Produce", "kill:after:Produce+kill:after:EndTxn",
+          "late-duplicate:before:EndTxn", "late-duplicate:before:EndTxn+kill"})
+      add_named(name);
+    // The longest trials start early, so that the check does not end by waiting for them.
+    std::stable_partition(trials_.begin() + quick_count, trials_.end(),
+                          [](const Faults& it) { return has_action(it, Action::timeout); });
+    return std::move(trials_);
+  }
+
+ private:
+  void add_quick_trials() {
+    for (const char* name : {
+             "aborted-input",
+             "open-input-abort",
+             "restart",
+             "restart:after:Fetch",
+             "kill:before:Produce",
+             "kill:after:Produce",
+             "kill:before:EndTxn",
+             "kill:after:EndTxn",
+             "kill:before:OffsetCommit",
+             "kill:after:OffsetCommit",
+             "error=TOPIC_AUTHORIZATION_FAILED:before:Produce",
+             "error=GROUP_AUTHORIZATION_FAILED:before:TxnOffsetCommit",
+             "disconnect:after:Produce",
+             "expire-session:after:Produce",
+             "expire-transaction:before:EndTxn",
+             "move-coordinator:before:EndTxn",
+             "move-leader:before:Produce",
+             "join:after:Produce",
+             "freeze:before:Produce",
+             "freeze:before:TxnOffsetCommit",
+             "freeze:before:EndTxn",
+             "timeout:after:EndTxn",
+             "burst+slow:after:Produce",
+             "burst+restart:after:Produce",
+             "burst+kill:after:EndTxn",
+             "burst+kill:after:OffsetCommit",
+         })
+      add_named(name);
+  }
+
+  void add_at(const Point& point) {
+    using enum Action;
+    const ApiKey api = point.api;
+    if (is_data_request(api)) {
+      for (const Action action :
+           {restart, kill, disconnect, expire_session, join, leave, freeze, timeout})
+        add({{action, point}});
+      if (is_in_transaction(point)) add({{expire_transaction, point}});
+      if (api != ApiKey::fetch) add({{move_coordinator, point}});
+      if (api == ApiKey::fetch || api == ApiKey::produce || api == ApiKey::end_txn)
+        add({{move_leader, point}});
+    } else if (is_heartbeat(api)) {
+      for (const Action action : {kill, disconnect, expire_session, timeout})
+        add({{action, point}});
+    } else if (api == ApiKey::init_producer_id || api == ApiKey::join_group ||
+               api == ApiKey::sync_group || api == ApiKey::offset_fetch) {
+      // These matter on a second start, when there are offsets and state to recover.
+      const bool is_before = point.phase == Phase::before;
+      for (const Action action : {kill, disconnect, is_before ? move_coordinator : freeze})
+        add({{restart}, {action, point}});
+      if (api == ApiKey::offset_fetch && !is_before) add({{restart}, {timeout, point}});
+    } else if (api == ApiKey::leave_group) {
+      add({{restart}, {kill, point}});
+    } else {
+      add({{point.phase == Phase::before ? disconnect : kill, point}});
+    }
+  }
+
+  void add_error(const InjectableError& it) {
+    if (!profile_.sends(it.api) || profile_.api_versions.at(it.api) < it.api_version_min) return;
+    if (it.error == protocol::ErrorCode::transaction_abortable && !profile_.sends(ApiKey::end_txn))
+      return;
+    const Fault fault{Action::error, Point{it.phase, it.api}, it.error};
+    add(strikes_at_startup(fault) ? Faults{{Action::restart}, fault} : Faults{fault});
+  }
+
+  bool applies(const Fault& fault) const {
+    if (fault.point && !profile_.sends(fault.point->api)) return false;
+    if (needs_second_instance(fault.action) && options_.is_single_instance) return false;
+    if (fault.action == Action::expire_transaction) return profile_.sends(ApiKey::end_txn);
+    const bool needs_group = fault.action == Action::join || fault.action == Action::leave ||
+                             fault.action == Action::expire_session;
+    return !needs_group || profile_.joins_group();
+  }
+
+  // A name can contain a topic that the program made up, and then need not parse.
+  void add_named(const std::string& name) {
+    if (const Result<Faults> faults = parse_faults(name)) add(*faults);
+  }
+
+  void add(const Faults& faults) {
+    if (std::ranges::all_of(faults, [&](const Fault& it) { return applies(it); }) &&
+        names_.insert(name_of(faults)).second)
+      trials_.push_back(faults);
+  }
+
+  const Options& options_;
+  const Profile& profile_;
+  std::vector<Faults> trials_;
+  std::set<std::string> names_;
+};
+
+bool matches_any(const std::vector<std::string>& patterns, const Faults& faults) {
+  const std::string name = name_of(faults);
+  return std::ranges::any_of(
+      patterns, [&](const std::string& it) { return fnmatch(it.c_str(), name.c_str(), 0) == 0; });
+}
+
+}  // namespace
+
+std::vector<Faults> plan_trials(const Options& options, const Profile& profile) {
+  std::vector<Faults> trials = Planner(options, profile).plan();
+  if (!options.only.empty())
+    std::erase_if(trials, [&](const Faults& it) { return !matches_any(options.only, it); });
+  for (const std::string& name : options.only) {
+    if (is_trial_pattern(name)) continue;
+    const Faults faults = parse_faults(name).value();
+    if (std::ranges::count(trials, faults) == 0) trials.push_back(faults);
+  }
+  std::erase_if(trials, [&](const Faults& it) { return matches_any(options.skip, it); });
+  return trials;
+}
+
+Faults draw_combination(const std::vector<Faults>& plan, Random& random) {
+  std::vector<Faults> parts;
+  Faults openings;
+  for (Faults trial : plan) {
+    if (changes_input(trial.front().action)) {
+      openings.push_back(trial.front());
+      trial.erase(trial.begin());
+    }
+    if (!trial.empty() && !strikes_at_startup(trial.front()) &&
+        !has_action(trial, Action::late_duplicate))
+      parts.push_back(std::move(trial));
+  }
+  Faults faults;
+  if (parts.empty()) return faults;
+  if (!openings.empty() && random.below(4) == 0)
+    faults.push_back(openings[random.below(openings.size())]);
+  for (const std::size_t size = 2 + random.below(2); faults.size() < size;)
+    for (Fault fault : parts[random.below(parts.size())]) {
+      // Only a transactional id without an open transaction can have expired.
+      const bool may_repeat = fault.error != protocol::ErrorCode::invalid_producer_id_mapping;
+      if (may_repeat && fault.point && is_data_request(fault.point->api) && random.below(4) == 0)
+        fault.point->occurrence = 2;
+      faults.push_back(std::move(fault));
+    }
+  return faults;
+}
+
+bool is_kafka_hole(const Faults& faults, const Options& options, const Profile& profile) {
+  constexpr int first_version_with_epoch_bump = 5;  // KIP-890
+  return has_action(faults, Action::late_duplicate) && profile.sends(ApiKey::end_txn) &&
+         (profile.api_versions.at(ApiKey::end_txn) < first_version_with_epoch_bump ||
+          !options.cluster.era.bumps_epoch_at_end());
+}
+
+bool is_trial_pattern(const std::string& text) {
+  return text.find_first_of("*?[") != std::string::npos;
+}
+
+}  // namespace fencepost::check

@@ -1,0 +1,23 @@
+// Chooses the trials for a program from the requests that it sent in a fault-free run.
+#pragma once
+
+#include "protocol/base/random.h"
+#include "tools/check/options.h"
+#include "tools/check/plan/fault.h"
+#include "tools/check/profile.h"
+
+namespace fencepost::check {
+
+// The systematic trials that the options select, those most likely to fail first.
+std::vector<Faults> plan_trials(const Options& options, const Profile& profile);
+
+// Two or three faults of the plan in a row. Empty if none of its faults can be combined.
+Faults draw_combination(const std::vector<Faults>& plan, Random& random);
+
+// Whether a correct program can fail the trial, because the protocol does not protect it.
+bool is_kafka_hole(const Faults& faults, const Options& options, const Profile& profile);
+
+// Whether an argument of --only is a glob pattern rather than the name of a trial.
+bool is_trial_pattern(const std::string& text);
+
+}  // namespace fencepost::check

@@ -1,0 +1,145 @@
+#include "tools/check/plan/record_lines.h"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <nlohmann/json.hpp>
+
+#include "client/settings/text_file.h"
+#include "protocol/base/base64.h"
+#include "protocol/base/text.h"
+#include "protocol/base/utf8.h"
+#include "tools/check/plan/input.h"
+
+namespace fencepost::check {
+
+namespace {
+
+using nlohmann::ordered_json;
+
+Result<ordered_json> parse_record_object(const std::string& line) {
+  constexpr std::array<std::string_view, 9> fields{"key",          "value",     "key_base64",
+                                                   "value_base64", "topic",     "partition",
+                                                   "headers",      "timestamp", "offset"};
+  constexpr int depth_max = 100;  // dump() is recursive
+  bool is_too_deep = false;
+  const auto limit_depth = [&](int depth, ordered_json::parse_event_t, ordered_json&) {
+    is_too_deep |= depth > depth_max;
+    return !is_too_deep;
+  };
+  ordered_json object = ordered_json::parse(line, limit_depth, false);
+  if (is_too_deep) return invalid_argument("the JSON is nested more than 100 levels deep");
+  if (!object.is_object())
+    return invalid_argument(R"(expected a JSON object such as {"key": "k1", "value": "v1"})");
+  for (const auto& item : object.items())
+    if (std::ranges::count(fields, item.key()) == 0)
+      return invalid_argument("unknown field " + client::quoted_value(item.key()) +
+                              "; a record has " + join(fields, ", "));
+  if (!object.contains("value") && !object.contains("value_base64"))
+    return invalid_argument("value is missing; write null for a tombstone");
+  return object;
+}
+
+Nullable json_as_bytes(const ordered_json& json) {
+  if (json.is_null()) return std::nullopt;
+  return json.is_string() ? json.get<std::string>() : json.dump();
+}
+
+Result<Nullable> bytes_field(const ordered_json& object, const std::string& name) {
+  const auto encoded = object.find(name + "_base64");
+  if (encoded == object.end()) return json_as_bytes(object.value(name, ordered_json()));
+  if (object.contains(name))
+    return invalid_argument(fmt::format("give either {0} or {0}_base64", name));
+  const auto bytes =
+      encoded->is_string() ? parse_base64(encoded->get<std::string>()) : std::nullopt;
+  if (!bytes) return invalid_argument(name + "_base64 is not base64");
+  return Nullable(as_text(*bytes));
+}
+
+Result<std::int64_t> number_field(const ordered_json& object, const std::string& name,
+                                  std::int64_t fallback, std::int64_t max) {
+  const auto found = object.find(name);
+  if (found == object.end()) return fallback;
+  if (!found->is_number_unsigned() || found->get<std::uint64_t>() > static_cast<std::uint64_t>(max))
+    return invalid_argument(fmt::format("{} must be an integer from 0 to {}", name, max));
+  return found->get<std::int64_t>();
+}
+
+Result<TopicRecord> parse_record_line(const std::string& line, const Options& options, int index,
+                                      std::int64_t first_timestamp) {
+  const Result<ordered_json> object = parse_record_object(line);
+  if (!object) return object.error();
+  const Result<Nullable> key = bytes_field(*object, "key");
+  if (!key) return key.error();
+  const Result<Nullable> value = bytes_field(*object, "value");
+  if (!value) return value.error();
+  const std::string name =
+      json_as_bytes(object->value("topic", ordered_json())).value_or(options.inputs.front().name);
+  const auto topic = std::ranges::find(options.inputs, name, &minibroker::TopicSettings::name);
+  if (topic == options.inputs.end())
+    return invalid_argument("topic " + client::quoted_value(name) + " is not an --input");
+  const Payload payload{*key, *value};
+  const int count = topic->partition_count;
+  const Result<std::int64_t> partition =
+      number_field(*object, "partition",
+                   payload.key ? partition_for_key(*payload.key, count) : index % count, count - 1);
+  if (!partition) return partition.error();
+  const Result<std::int64_t> timestamp =
+      number_field(*object, "timestamp", first_timestamp + index, 9'999'999'999'999);
+  if (!timestamp) return timestamp.error();
+  TopicRecord record{{name, static_cast<std::int32_t>(*partition)}, payload, *timestamp};
+  const ordered_json headers = object->value("headers", ordered_json::object());
+  if (!headers.is_object()) return invalid_argument("headers must be an object");
+  for (const auto& item : headers.items())
+    record.headers.push_back({item.key(), to_optional_bytes(json_as_bytes(item.value()))});
+  return record;
+}
+
+void set_bytes_field(ordered_json& object, const std::string& name, const Nullable& bytes) {
+  if (!bytes)
+    object[name] = nullptr;
+  else if (utf8_size(*bytes) == bytes->size())
+    object[name] = *bytes;
+  else
+    object[name + "_base64"] = to_base64(as_bytes(*bytes));
+}
+
+}  // namespace
+
+Result<RecordList> parse_record_lines(std::string_view text, const Options& options,
+                                      std::int64_t timestamp) {
+  RecordList records;
+  int line_number = 0;
+  for (const std::string& line : split_at(client::decode_text(text), '\n')) {
+    ++line_number;
+    if (trimmed(line).empty()) continue;
+    Result<TopicRecord> record =
+        parse_record_line(line, options, static_cast<int>(records.size()), timestamp);
+    if (!record)
+      return invalid_argument(fmt::format("line {}: {}", line_number, record.error().text));
+    records.push_back(std::move(*record));
+  }
+  if (records.size() < input_records_min)
+    return invalid_argument("at least 3 records are needed: before, during and after a fault");
+  return records;
+}
+
+ordered_json record_json(const TopicRecord& record) {
+  ordered_json object{{"topic", record.partition.topic}, {"partition", record.partition.partition}};
+  if (record.offset >= 0) object["offset"] = record.offset;
+  object["timestamp"] = record.timestamp;
+  set_bytes_field(object, "key", record.payload.key);
+  set_bytes_field(object, "value", record.payload.value);
+  for (const protocol::RecordHeader& header : record.headers)
+    set_bytes_field(object["headers"], header.key, to_nullable(header.value));
+  return object;
+}
+
+std::string record_lines(const RecordList& records) {
+  std::string text;
+  for (const TopicRecord& record : records)
+    text += record_json(record).dump(-1, ' ', false, ordered_json::error_handler_t::replace) + '\n';
+  return text;
+}
+
+}  // namespace fencepost::check

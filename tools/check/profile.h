@@ -1,0 +1,32 @@
+// What a run reveals about the program. The profile of a fault-free run decides which faults are
+// tried, and how long a trial waits.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+
+#include "protocol/api.h"
+#include "protocol/base/time.h"
+
+namespace fencepost::check {
+
+struct Profile {
+  std::map<protocol::ApiKey, int> api_versions;  // of every request that it sent
+  std::set<std::string> written_topics;
+  std::set<std::string> read_topics;
+  bool reads_uncommitted = false;
+  bool starts_at_log_end = false;    // its first Fetch skipped input
+  bool commits_all_offsets = false;  // by the end of the run
+  bool commits_one_too_low = false;  // on every partition
+  Duration latency{};                // the longest from input to committed output
+  double busy_cores = 0;             // CPU time divided by run time
+  std::int64_t memory_bytes = 0;
+
+  bool sends(protocol::ApiKey api) const { return api_versions.contains(api); }
+  bool joins_group() const {
+    return sends(protocol::ApiKey::join_group) || sends(protocol::ApiKey::consumer_group_heartbeat);
+  }
+};
+
+}  // namespace fencepost::check

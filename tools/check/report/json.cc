@@ -1,0 +1,70 @@
+// The report of --json: one object on one line.
+#include <array>
+#include <nlohmann/json.hpp>
+
+#include "protocol/base/terminal_text.h"
+#include "tools/check/plan/record_lines.h"
+#include "tools/check/report/report.h"
+
+namespace fencepost::check {
+
+namespace {
+
+using nlohmann::ordered_json;
+
+ordered_json finding_json(const Finding& finding) {
+  constexpr std::array kinds{"aborted",   "lost",        "duplicated", "unexpected",
+                             "reordered", "wrong_value", "rejected"};
+  ordered_json object{{"kind", kinds.at(static_cast<std::size_t>(finding.harm))}};
+  if (finding.harm != Harm::rejected) object["record"] = record_json(finding.record);
+  if (!finding.detail.empty()) object["detail"] = finding.detail;
+  return object;
+}
+
+ordered_json trial_json(const TrialResult& trial) {
+  ordered_json object{
+      {"name", trial.name}, {"fault", describe(trial.faults)}, {"status", name_of(trial.status)}};
+  if (trial.status == Status::not_run) return object;
+  object["duration_ms"] = to_milliseconds(trial.duration);
+  object["logs"] = trial.folder.string();
+  if (trial.replay.empty()) return object;
+  object["summary"] = trial_summary(trial);
+  object["replay"] = trial.replay;
+  if (trial.findings.empty()) return object;
+  const Diagnosis& cause = trial.diagnosis;
+  object["cause"] = {{"id", cause.id}, {"text", cause.text}, {"lab", cause.lab}};
+  for (const Finding& finding : trial.findings) object["findings"].push_back(finding_json(finding));
+  object["requests"] = ordered_json::array();
+  for (const SharedEntry& entry : cause.evidence)
+    object["requests"].push_back({{"at_ms", to_milliseconds(entry->at)},
+                                  {"process", entry->process},
+                                  {"text", entry_text(*entry)}});
+  return object;
+}
+
+}  // namespace
+
+std::string json_report(const CheckResult& result, const Options& options) {
+  ordered_json object{{"verdict", name_of(result.verdict)},
+                      {"summary", verdict_line(result)},
+                      {"notes", result.notes},
+                      {"seed", options.seed},
+                      {"duration_ms", to_milliseconds(result.duration)},
+                      {"logs", options.logs.string()},
+                      {"input_records", result.input_count},
+                      {"outputs", ordered_json::object()},
+                      {"trials", ordered_json::array()}};
+  if (result.verdict == Status::inconclusive) object["reason"] = result.reason;
+  const auto& [output, comparisons] = result.expectation;
+  for (const auto& [topic, records] : output)
+    object["outputs"][topic] = {
+        {"records", records.size()},
+        {"comparison", comparisons.empty()
+                           ? "verify"
+                           : comparison_names.at(static_cast<std::size_t>(comparisons.at(topic)))}};
+  for (const TrialResult& trial : result.trials) object["trials"].push_back(trial_json(trial));
+  return escape_json_controls(object.dump(-1, ' ', false, ordered_json::error_handler_t::replace)) +
+         "\n";
+}
+
+}  // namespace fencepost::check

@@ -1,0 +1,28 @@
+// A check's result as text, JSON, JUnit XML and a timeline page. Each escapes what the program or
+// its records may contain.
+#pragma once
+
+#include <string>
+
+#include "tools/check/result.h"
+
+namespace fencepost::check {
+
+constexpr const char* timeline_file_name = "timeline.html";
+
+std::string text_report(const CheckResult& result, const Options& options);
+std::string json_report(const CheckResult& result, const Options& options);
+std::string junit_report(const CheckResult& result, const Options& options);
+std::string timeline_page(const CheckResult& result, const Options& options);
+
+// The parts of the text that the other reports share.
+std::string_view name_of(Status status);
+// "3 records lost, 1 record duplicated", or the reason why the trial is inconclusive.
+std::string trial_summary(const TrialResult& trial);
+std::string trial_details(const TrialResult& trial);
+// "PASS: ..."
+std::string verdict_line(const CheckResult& result);
+// What was compared, tried and never reached.
+std::string coverage_text(const CheckResult& result);
+
+}  // namespace fencepost::check

@@ -1,0 +1,201 @@
+// The report for a terminal.
+#include <fmt/format.h>
+
+#include <array>
+
+#include "protocol/base/terminal_text.h"
+#include "protocol/base/text.h"
+#include "tools/check/report/report.h"
+
+namespace fencepost::check {
+
+namespace {
+
+constexpr std::size_t shown_findings = 3;  // per harm
+constexpr std::size_t shown_trials = 12;
+constexpr std::size_t wrap_column = 86;
+
+std::string labelled(std::string_view label, const std::vector<std::string>& lines) {
+  std::string text;
+  for (const std::string& line : lines)
+    text += fmt::format("  {:14}{}\n", std::exchange(label, ""), escape_controls(line));
+  return text;
+}
+
+std::vector<std::string> wrapped(const std::string& text) {
+  std::vector<std::string> lines;
+  if (text.empty()) return lines;
+  for (const std::string& word : split_at(text, ' ')) {
+    if (lines.empty() || lines.back().size() + word.size() >= wrap_column)
+      lines.push_back(word);
+    else
+      lines.back() += " " + word;
+  }
+  return lines;
+}
+
+std::vector<std::string> at_most(std::size_t count, std::vector<std::string> lines) {
+  if (lines.size() <= count + 1) return lines;
+  lines[count] = fmt::format("and {} more", lines.size() - count);
+  lines.resize(count + 1);
+  return lines;
+}
+
+std::string counted(std::size_t count, std::string_view noun) {
+  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+}
+
+struct HarmWords {
+  std::string_view label;
+  std::string_view noun;
+  std::string_view predicate;
+};
+
+HarmWords harm_words(Harm harm) {
+  switch (harm) {
+    case Harm::aborted:
+      return {"From aborted", "record", "copied from aborted input"};
+    case Harm::lost:
+      return {"Lost", "record", "lost"};
+    case Harm::duplicated:
+      return {"Duplicated", "record", "duplicated"};
+    case Harm::unexpected:
+      return {"Unexpected", "record", "not in the fault-free output"};
+    case Harm::reordered:
+      return {"Out of order", "key", "out of order"};
+    case Harm::wrong_value:
+      return {"Wrong value", "key", "with a wrong last value"};
+    case Harm::rejected:
+      break;
+  }
+  return {"Rejected", "run", "rejected by --verify"};
+}
+
+std::map<Harm, std::vector<std::string>> finding_lines(const Findings& findings) {
+  std::map<Harm, std::vector<std::string>> lines;
+  for (const auto& [harm, record, detail] : findings)
+    lines[harm].push_back(harm == Harm::rejected
+                              ? detail
+                              : fmt::format("{} {} {}{}{}", payload_text(record.payload),
+                                            harm == Harm::lost ? "is missing from" : "at",
+                                            place_text(record), detail.empty() ? "" : ", ",
+                                            detail));
+  return lines;
+}
+
+std::string_view comparison_text(Comparison comparison) {
+  switch (comparison) {
+    case Comparison::any_order:
+      return "each once, in any order";
+    case Comparison::last_value:
+      return "the last value per key";
+    case Comparison::at_least_once:
+      return "each at least once";
+    case Comparison::automatic:
+    case Comparison::exact:
+      break;
+  }
+  return "each once, in order per key";
+}
+
+// Without `shown`, which has a section of its own.
+std::vector<std::string> trial_names(const CheckResult& result, Status status,
+                                     const TrialResult* shown = nullptr) {
+  std::vector<std::string> names;
+  for (const TrialResult& it : result.trials)
+    if (it.status == status && &it != shown) names.push_back(it.name);
+  return at_most(shown_trials, names);
+}
+
+std::string tried_text(const CheckResult& result) {
+  std::map<Action, int> counts;
+  std::set<std::string_view> requests;
+  for (const TrialResult& trial : result.trials) {
+    if (trial.faults.empty() || trial.status >= Status::not_reached) continue;
+    const Fault& last = trial.faults.back();
+    ++counts[last.action];
+    if (last.point) requests.insert(to_string(last.point->api));
+  }
+  std::vector<std::string> faults;
+  faults.reserve(counts.size());
+  for (const auto& [action, count] : counts)
+    faults.push_back(fmt::format("{}({})", name_of(action), count));
+  return labelled("Tried", wrapped(join(faults, ", "))) +
+         labelled("At requests", wrapped(join(requests, ", ")));
+}
+
+}  // namespace
+
+std::string_view name_of(Status status) {
+  constexpr std::array names{"passed",       "violation",   "kafka_hole",
+                             "inconclusive", "not_reached", "not_run"};
+  return names.at(static_cast<std::size_t>(status));
+}
+
+std::string trial_summary(const TrialResult& trial) {
+  std::vector<std::string> parts;
+  for (const auto& [harm, lines] : finding_lines(trial.findings)) {
+    const HarmWords words = harm_words(harm);
+    parts.push_back(fmt::format("{} {}", counted(lines.size(), words.noun), words.predicate));
+  }
+  return parts.empty() ? escape_controls(trial.reason) : join(parts, ", ");
+}
+
+std::string trial_details(const TrialResult& trial) {
+  std::string text = labelled("Fault", wrapped(describe(trial.faults)));
+  for (const auto& [harm, lines] : finding_lines(trial.findings))
+    text += labelled(harm_words(harm).label, at_most(shown_findings, lines));
+  std::vector<std::string> requests;
+  for (const SharedEntry& entry : trial.diagnosis.evidence) requests.push_back(entry_line(*entry));
+  text += labelled("Requests", requests) + labelled("Likely cause", wrapped(trial.diagnosis.text));
+  if (!trial.diagnosis.lab.empty())
+    text += labelled("Lab", {"fencepost run " + trial.diagnosis.lab});
+  return text + labelled("Replay", {trial.replay}) + labelled("Logs", {trial.folder.string()});
+}
+
+std::string verdict_line(const CheckResult& result) {
+  if (const TrialResult* failed = result.first(Status::violation))
+    return "FAIL: " + trial_summary(*failed);
+  if (result.verdict != Status::passed) return "INCONCLUSIVE: " + escape_controls(result.reason);
+  return "PASS: the output was right in " + counted(result.count(Status::passed), "trial");
+}
+
+std::string coverage_text(const CheckResult& result) {
+  std::vector<std::string> compared;
+  const auto& [output, comparisons] = result.expectation;
+  for (const auto& [topic, records] : output)
+    compared.push_back(
+        fmt::format("{} ({} from {} of input): {}", topic, counted(records.size(), "record"),
+                    result.input_count,
+                    comparisons.empty() ? "by --verify" : comparison_text(comparisons.at(topic))));
+  std::string text = labelled("Compared", compared);
+  for (const std::string& note : result.notes) text += labelled("Note", wrapped(note));
+  if (result.verdict == Status::violation) return text;
+  std::vector<std::string> missed = trial_names(result, Status::not_reached);
+  if (result.verdict == Status::passed) {
+    if (!result.profile.joins_group())
+      missed.emplace_back("group faults: the program joins no group");
+    if (!result.profile.sends(protocol::ApiKey::end_txn))
+      missed.emplace_back("transaction faults: the program uses no transactions");
+    if (missed.empty()) missed.emplace_back("none of the selected faults");
+  }
+  return text + tried_text(result) + labelled("Never reached", missed);
+}
+
+std::string text_report(const CheckResult& result, const Options& options) {
+  std::string text = verdict_line(result) + "\n";
+  const TrialResult* shown =
+      result.verdict == Status::passed ? nullptr : result.first(result.verdict);
+  if (shown != nullptr) text += trial_details(*shown);
+  text += labelled("Also failed", trial_names(result, Status::violation, shown)) +
+          labelled("Inconclusive", trial_names(result, Status::inconclusive, shown)) +
+          coverage_text(result) + labelled("Timeline", {options.logs / timeline_file_name});
+  if (const TrialResult* hole = result.first(Status::kafka_hole))
+    text += fmt::format("\nA hole in Kafka, which fails the program only with --strict: {}\n{}",
+                        trial_summary(*hole), trial_details(*hole));
+  return text + fmt::format("\nRan {} of {} in {:.0f} s.\n",
+                            result.trials.size() - result.count(Status::not_run),
+                            counted(result.trials.size(), "trial"), to_seconds(result.duration));
+}
+
+}  // namespace fencepost::check

@@ -1,0 +1,43 @@
+// The result of a check, from which every report is made.
+#pragma once
+
+#include "tools/check/judge/diagnosis.h"
+
+namespace fencepost::check {
+
+enum class Status { passed, violation, kafka_hole, inconclusive, not_reached, not_run };
+
+struct TrialResult {
+  std::string name;
+  Faults faults;
+  Status status = Status::not_run;
+  std::string reason = {};  // if inconclusive
+  Duration duration{};
+  std::filesystem::path folder = {};
+  // For a violation, a hole or an inconclusive trial.
+  Findings findings = {};
+  Diagnosis diagnosis = {};
+  History history = {};
+  std::string replay = {};
+};
+
+struct CheckResult {
+  Status verdict = Status::inconclusive;  // passed, violation or inconclusive
+  std::string reason;                     // if inconclusive
+  std::vector<std::string> notes;
+  Profile profile;
+  Expectation expectation;
+  std::size_t input_count = 0;
+  std::vector<TrialResult> trials;  // the smallest faults first
+  Duration duration{};
+
+  std::size_t count(Status status) const {
+    return static_cast<std::size_t>(std::ranges::count(trials, status, &TrialResult::status));
+  }
+  const TrialResult* first(Status status) const {
+    const auto found = std::ranges::find(trials, status, &TrialResult::status);
+    return found == trials.end() ? nullptr : &*found;
+  }
+};
+
+}  // namespace fencepost::check

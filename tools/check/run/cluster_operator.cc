@@ -1,0 +1,173 @@
+#include "tools/check/run/cluster_operator.h"
+
+#include "client/routing/response_error.h"
+#include "minibroker/broker/internal_topics.h"
+#include "protocol/frames.h"
+#include "protocol/messages/add_partitions_to_txn.h"
+#include "protocol/messages/end_txn.h"
+#include "protocol/messages/find_coordinator.h"
+#include "protocol/messages/init_producer_id.h"
+#include "protocol/messages/leave_group.h"
+#include "protocol/messages/produce.h"
+
+namespace fencepost::check {
+
+using protocol::ErrorCode;
+
+namespace {
+
+constexpr const char* own_id = "fencepost-check";
+constexpr std::size_t input_batch_bytes = std::size_t{256} << 10;
+
+int leader_of(const minibroker::Cluster& cluster, const TopicPartition& partition) {
+  const auto state = cluster.partition(partition.topic, partition.partition, 0);
+  return state && state->leader_id > 0 ? state->leader_id : 1;
+}
+
+std::size_t encoded_size_bound(const protocol::NewRecord& record) {
+  const auto size_of = [](const protocol::OptionalBytes& it) { return 16 + (it ? it->size() : 0); };
+  std::size_t size = size_of(record.key) + size_of(record.value);
+  for (const protocol::RecordHeader& it : record.headers) size += it.key.size() + size_of(it.value);
+  return size;
+}
+
+}  // namespace
+
+template <class Request>
+typename Request::Response ClusterOperator::send(int broker, const Request& request, int version) {
+  using Response = typename Request::Response;
+  const Instant deadline = gateway_.now() + std::chrono::seconds(10);
+  while (failure_.empty()) {
+    ErrorCode error = ErrorCode::unsupported_version;
+    if (const auto frame = gateway_.call(
+            broker, protocol::encode_request(request, version, 0, own_id).flatten())) {
+      Response response = protocol::decode_response<Response>(*frame, version).value();
+      error = client::first_error(response);
+      if (error == ErrorCode::none) return response;
+    }
+    if (!is_retriable(error) || gateway_.now() > deadline)
+      failure_ = "the cluster refused the input: " + to_string(error);
+    gateway_.step(milliseconds(10));
+  }
+  return {};
+}
+
+void ClusterOperator::write(const Wave& wave, WaveMode mode) {
+  if (wave.aborted.empty()) return produce(wave.records, false);
+  // rows[n] has the partitions with more than n aborted records.
+  std::map<std::size_t, std::set<TopicPartition>> rows;
+  std::map<TopicPartition, std::size_t> counts;
+  for (const TopicRecord& it : wave.aborted) rows[counts[it.partition]++].insert(it.partition);
+  if (mode != WaveMode::with_aborted)
+    for (const auto& [index, partitions] : rows) {
+      begin_transaction(partitions);
+      end_transaction(false);
+    }
+  begin_transaction(rows[0]);
+  if (mode == WaveMode::with_aborted) produce(wave.aborted, true);
+  produce(wave.records, mode == WaveMode::in_transaction);
+  if (mode == WaveMode::plain) end_transaction(false);
+}
+
+int ClusterOperator::transaction_coordinator() {
+  protocol::FindCoordinatorRequest request;
+  request.key = own_id;
+  request.key_type = 1;
+  return send(1, request, 2).node_id;
+}
+
+void ClusterOperator::begin_transaction(const std::set<TopicPartition>& partitions) {
+  if (producer_id_ == protocol::no_producer_id) {
+    protocol::InitProducerIdRequest request;
+    request.transactional_id = own_id;
+    request.transaction_timeout_ms =
+        static_cast<std::int32_t>(to_milliseconds(transaction_timeout_));
+    const auto response = send(transaction_coordinator(), request, 1);
+    producer_id_ = response.producer_id;
+    producer_epoch_ = response.producer_epoch;
+  }
+  protocol::AddPartitionsToTxnRequest request;
+  request.v3_and_below_transactional_id = own_id;
+  request.v3_and_below_producer_id = producer_id_;
+  request.v3_and_below_producer_epoch = producer_epoch_;
+  auto& topics = request.v3_and_below_topics;
+  for (const auto& [topic, index] : partitions) {
+    if (topics.empty() || topics.back().name != topic) topics.emplace_back().name = topic;
+    topics.back().partitions.push_back(index);
+  }
+  send(transaction_coordinator(), request, 1);
+}
+
+void ClusterOperator::end_transaction(bool is_commit) {
+  protocol::EndTxnRequest request;
+  request.transactional_id = own_id;
+  request.producer_id = producer_id_;
+  request.producer_epoch = producer_epoch_;
+  request.committed = is_commit;
+  // The repetition succeeds only once the markers are written, so no record overtakes them.
+  for (int round = 0; round < 2; ++round) send(transaction_coordinator(), request, 1);
+}
+
+void ClusterOperator::produce(const RecordList& records, bool is_transactional) {
+  std::map<TopicPartition, std::vector<protocol::NewRecord>> batches;
+  std::map<TopicPartition, std::size_t> sizes;
+  for (const TopicRecord& it : records) {
+    protocol::NewRecord record{it.timestamp, to_optional_bytes(it.payload.key),
+                               to_optional_bytes(it.payload.value), it.headers};
+    std::size_t& size = sizes[it.partition];
+    if (size > 0 && size + encoded_size_bound(record) > input_batch_bytes) {
+      produce_batch(it.partition, std::exchange(batches[it.partition], {}), is_transactional);
+      size = 0;
+    }
+    size += encoded_size_bound(record);
+    batches[it.partition].push_back(std::move(record));
+  }
+  for (const auto& [partition, batch] : batches) produce_batch(partition, batch, is_transactional);
+}
+
+void ClusterOperator::produce_batch(const TopicPartition& partition,
+                                    const std::vector<protocol::NewRecord>& records,
+                                    bool is_transactional) {
+  protocol::ProduceRequest request;
+  request.acks = -1;
+  request.timeout_ms = 30000;
+  protocol::RecordBatchOptions batch;
+  if (is_transactional) {
+    request.transactional_id = own_id;
+    batch = {.producer_id = producer_id_,
+             .producer_epoch = producer_epoch_,
+             .base_sequence = sequences_[partition],
+             .is_transactional = true};
+    sequences_[partition] += static_cast<std::int32_t>(records.size());
+  }
+  auto& topic = request.topic_data.emplace_back();
+  topic.name = partition.topic;
+  topic.partition_data.push_back(
+      {partition.partition, protocol::Records{build_batch(batch, records)}, {}});
+  send(leader_of(gateway_.cluster(), partition), request, 8);
+}
+
+void ClusterOperator::remove_member(const std::string& group_id, const std::string& member_id) {
+  minibroker::Cluster& cluster = gateway_.cluster();
+  if (cluster.expire_member(group_id, member_id, gateway_.now())) return;
+  protocol::LeaveGroupRequest request;
+  request.group_id = group_id;
+  request.member_id = member_id;
+  const int index = cluster.coordinator_partition(protocol::CoordinatorType::group, group_id);
+  gateway_.call(leader_of(cluster, {minibroker::consumer_offsets_topic, index}),
+                protocol::encode_request(request, 2, 0, own_id).flatten());
+}
+
+bool ClusterOperator::move_leaders(const std::function<bool(const std::string&)>& is_chosen) {
+  bool has_moved = false;
+  for (const minibroker::PartitionState& it : gateway_.cluster().partitions(0)) {
+    const auto next =
+        std::ranges::find_if(it.in_sync_replicas, [&](int id) { return id != it.leader_id; });
+    if (is_chosen(it.topic) && next != it.in_sync_replicas.end())
+      has_moved |= gateway_.cluster().elect(it.topic, it.index, minibroker::Election::clean, *next,
+                                            gateway_.now()) == ErrorCode::none;
+  }
+  return has_moved;
+}
+
+}  // namespace fencepost::check

@@ -1,0 +1,77 @@
+// Connects the program to a cluster over loopback TCP, and can hold any request before or after it
+// takes effect. Like a broker, it handles one request per connection at a time.
+#pragma once
+
+#include <asio/io_context.hpp>
+#include <asio/ip/tcp.hpp>
+#include <functional>
+#include <list>
+#include <map>
+
+#include "minibroker/cluster.h"
+#include "minibroker/server/wall_clock.h"
+#include "tools/check/plan/fault.h"
+#include "tools/check/run/history.h"
+
+namespace fencepost::check {
+
+class Gateway {
+ public:
+  struct Hooks {
+    std::function<void(const SharedEntry&)> on_request;
+    // The request has a response, or will never get one.
+    std::function<void(const SharedEntry&)> on_outcome;
+    // Asked again in every step for as long as it returns true.
+    std::function<bool(const SharedEntry&, Phase)> holds;
+  };
+
+  // Throws std::system_error if sockets cannot be opened.
+  Gateway(minibroker::ClusterSettings settings, Hooks hooks);
+
+  minibroker::Cluster& cluster() { return cluster_; }
+  Instant now() const { return clock_.now(); }
+  std::string bootstrap(Slot slot) const;
+
+  // Closes the slot's connections and attributes new ones to `process`. Empty refuses them.
+  void assign(Slot slot, std::string process);
+  bool has_connections(Slot slot) const;
+
+  // Handles what is ready, after waiting at most that long for something to happen.
+  void step(Duration wait);
+
+  // For a held request.
+  void disconnect(const SharedEntry& entry);
+  bool respond_with_error(const SharedEntry& entry, protocol::ErrorCode error);
+
+  // Sends a request of the check itself. Nothing if the broker closes the connection.
+  std::optional<SharedBytes> call(int broker, SharedBytes request);
+
+ private:
+  struct Listener {
+    Slot slot;
+    int broker;
+    asio::ip::tcp::acceptor acceptor;
+  };
+  struct Link;
+  using SharedLink = std::shared_ptr<Link>;
+
+  void accept(Listener& listener);
+  void read(const SharedLink& link);
+  void write(const SharedLink& link);
+  void close(Link& link);
+  bool advance(const SharedLink& link);
+  void take_response(Link& link, const Frame& response);
+  void pump();
+
+  asio::io_context context_{1};
+  minibroker::server::WallClock clock_;
+  minibroker::Cluster cluster_;
+  minibroker::NamesByNumber names_;
+  Hooks hooks_;
+  std::list<Listener> listeners_;
+  std::map<Slot, std::string> processes_;
+  std::map<minibroker::ConnectionId, SharedLink> links_;
+  std::map<minibroker::ConnectionId, minibroker::Output> own_responses_;
+};
+
+}  // namespace fencepost::check

@@ -1,0 +1,39 @@
+#include "tools/check/run/history.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "protocol/base/terminal_text.h"
+
+namespace fencepost::check {
+
+bool Entry::has_fetched_records() const {
+  return is(protocol::ApiKey::fetch) && response &&
+         std::ranges::any_of(response->partitions,
+                             [](const auto& it) { return it.record_count.value_or(0) > 0; });
+}
+
+std::string entry_text(const Entry& entry) {
+  if (entry.kind != EntryKind::request) return escape_controls(entry.note);
+  // Long ids are shown only where they are introduced.
+  minibroker::sim::RequestSummary request = entry.request;
+  if (!entry.is(protocol::ApiKey::init_producer_id)) request.transactional_id.clear();
+  if (!entry.is(protocol::ApiKey::join_group)) request.group_id.clear();
+  std::string text = to_string(request);
+  if (entry.response) {
+    minibroker::sim::ResponseSummary response = *entry.response;
+    if (!entry.is(protocol::ApiKey::consumer_group_heartbeat))
+      std::erase_if(response.partitions, [](const auto& it) { return !it.offset; });
+    text += " -> " + to_string(response);
+  }
+  if (!entry.note.empty()) text += " [" + entry.note + "]";
+  return escape_controls(text);
+}
+
+std::string entry_line(const Entry& entry) {
+  return fmt::format("{:6.2f}s {:3} {}{}", to_seconds(entry.at), entry.process,
+                     entry.kind == EntryKind::fault ? "** " : "", entry_text(entry));
+}
+
+}  // namespace fencepost::check

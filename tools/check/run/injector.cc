@@ -1,0 +1,294 @@
+#include "tools/check/run/injector.h"
+
+#include <fmt/format.h>
+
+#include "minibroker/broker/internal_topics.h"
+
+namespace fencepost::check {
+
+using namespace std::chrono_literals;
+using protocol::ApiKey;
+
+namespace {
+
+// Just above the defaults of the Java client: 3 s between heartbeats, 30 s for a request.
+constexpr Duration heartbeat_wait = 3500ms;
+constexpr Duration stall_max = 33s;
+// Retries are stalled too, so that the timeout also reaches the application.
+constexpr Duration stall_min = 11s;
+constexpr Duration rebalance_wait = 12s;
+
+bool is_coordinator_topic(const std::string& topic) {
+  return topic == minibroker::consumer_offsets_topic ||
+         topic == minibroker::transaction_state_topic;
+}
+
+class Injector {
+ public:
+  Injector(Testbed& testbed, const Fault& fault)
+      : bed_(testbed),
+        supervisor_(testbed.supervisor()),
+        fault_(fault),
+        point_(fault.point.value_or(Point())) {
+    bed_.set_hold([this](const SharedEntry& entry, Phase phase) { return holds(entry, phase); });
+  }
+  ~Injector() { bed_.set_hold({}); }
+  Injector(const Injector&) = delete;
+  Injector& operator=(const Injector&) = delete;
+
+  bool run() {
+    if (fault_.action == Action::join || fault_.action == Action::leave) prepare_rebalance();
+    const bool is_injected = (!fault_.point || reach_point()) && act();
+    bed_.set_hold({});
+    if (needs_second_instance(fault_.action)) {
+      bed_.feed_spare_wave();
+      bed_.settle();
+      stop_second_instance();
+    }
+    return is_injected;
+  }
+
+ private:
+  bool is_at_point(const Entry& entry, Phase phase) const {
+    return entry.slot == Slot::a && phase == point_.phase && entry.is(point_.api) &&
+           (point_.topic.empty() || std::ranges::count(entry.request.topics, point_.topic) > 0);
+  }
+
+  bool is_trigger(const Entry& entry, Phase phase) const {
+    if (!is_at_point(entry, phase)) return false;
+    if (phase == Phase::before) return true;
+    return entry.is(ApiKey::fetch) ? entry.has_fetched_records() : entry.succeeded();
+  }
+
+  bool holds(const SharedEntry& entry, Phase phase) {
+    if (is_armed_ && is_trigger(*entry, phase) && ++trigger_count_ == point_.occurrence) {
+      is_armed_ = false;
+      held_ = entry;
+    }
+    if (entry == held_ || (is_stalling_ && is_at_point(*entry, phase))) return true;
+    if (phase != Phase::before) return false;
+    if (entry->slot == Slot::b) {
+      const bool is_join =
+          entry->is(ApiKey::join_group) || entry->is(ApiKey::consumer_group_heartbeat);
+      has_join_waiting_ |= is_join;
+      return is_join && holds_join_;
+    }
+    if (!holds_heartbeat_ || !is_heartbeat(entry->request.api_key)) return false;
+    if (!heartbeat_release_) heartbeat_release_ = bed_.gateway().now() + 2s;
+    return bed_.gateway().now() < *heartbeat_release_;
+  }
+
+  bool reach_point() {
+    is_armed_ = true;
+    const auto is_decided = [this] {
+      if (held_) return true;
+      const bool awaits_commit =
+          point_.api == ApiKey::offset_commit && !bed_.ledger().are_offsets_complete();
+      const Duration patience =
+          awaits_commit ? bed_.setup().options.timeout * 6 / 10 : heartbeat_wait;
+      return bed_.quiet_for() >= patience && bed_.is_settled();
+    };
+    for (int attempt = 0; attempt <= point_.occurrence && !held_; ++attempt) {
+      if (attempt > 0 && bed_.waves_left() <= 1) break;
+      if (attempt > 0 || !strikes_at_startup(fault_)) bed_.feed_spare_wave();
+      bed_.wait_until(is_decided);
+    }
+    is_armed_ = false;
+    return held_ != nullptr;
+  }
+
+  bool act() {
+    bed_.note(EntryKind::fault, changes_input(fault_.action) ? "" : supervisor_.process(Slot::a),
+              describe({fault_}));
+    switch (fault_.action) {
+      case Action::aborted_input:
+      case Action::open_input_abort:
+      case Action::open_input_commit:
+        write_input_transaction();
+        break;
+      case Action::burst:  // it is the next wave of this trial's input
+        break;
+      case Action::restart:
+        supervisor_.terminate(Slot::a);
+        if (held_) bed_.wait_at_most(200ms);
+        break;
+      case Action::kill:
+        supervisor_.kill(Slot::a);
+        break;
+      case Action::error:
+        return bed_.gateway().respond_with_error(held_, fault_.error);
+      case Action::disconnect:
+        bed_.gateway().disconnect(held_);
+        break;
+      case Action::expire_session:
+        return expire_session();
+      case Action::expire_transaction:
+        return bed_.wait_at_most(300ms, [this] {
+          return bed_.expire_transactions(
+              [&](const std::string& it) { return it == held_->process; });
+        });
+      case Action::move_coordinator:
+        return bed_.cluster_operator().move_leaders(is_coordinator_topic);
+      case Action::move_leader:
+        return move_leaders();
+      case Action::join:
+      case Action::leave:
+        return rebalance();
+      case Action::freeze:
+        return freeze();
+      case Action::slow:
+        slow_down();
+        break;
+      case Action::timeout:
+        stall();
+        break;
+      case Action::late_duplicate:
+        return deliver_late();
+    }
+    return true;
+  }
+
+  void write_input_transaction() {
+    const bool is_commit = fault_.action == Action::open_input_commit;
+    bed_.feed(is_commit ? WaveMode::in_transaction : WaveMode::with_aborted);
+    if (fault_.action != Action::aborted_input) bed_.wait_at_most(1s + bed_.latency());
+    bed_.end_input_transaction(is_commit);
+  }
+
+  bool expire_session() {
+    bool has_expired = false;
+    Gateway& gateway = bed_.gateway();
+    for (const auto& [group_id, member_id] : bed_.view(Slot::a).members)
+      has_expired |= gateway.cluster().expire_member(group_id, member_id, gateway.now());
+    return has_expired;
+  }
+
+  // Input leaders move only at a Fetch, and after all input is written: the program can see the
+  // leader epoch of a record, so that must be the same in every run.
+  bool move_leaders() {
+    const bool moves_input = point_.api == ApiKey::fetch;
+    if (moves_input) bed_.feed_rest();
+    return bed_.cluster_operator().move_leaders([&](const std::string& topic) {
+      return !is_coordinator_topic(topic) && (moves_input || !bed_.setup().options.is_input(topic));
+    });
+  }
+
+  // B starts ahead of time and a heartbeat of A is delayed, so that A learns of the rebalance right
+  // at the fault's request, whatever its startup time and heartbeat interval.
+  void prepare_rebalance() {
+    holds_join_ = fault_.action == Action::join;
+    supervisor_.start(Slot::b);
+    bed_.wait_until([this] { return has_join_waiting_; });
+    if (!holds_join_)
+      bed_.wait_at_most(rebalance_wait, [this] { return bed_.view(Slot::b).rebalances > 0; });
+    holds_heartbeat_ = true;
+    bed_.wait_at_most(heartbeat_wait, [this] { return heartbeat_release_.has_value(); });
+  }
+
+  std::size_t member_count() {
+    std::size_t count = 0;
+    for (const auto& group : bed_.gateway().cluster().groups()) count += group.members.size();
+    return count;
+  }
+
+  Testbed::Condition has_rejoined() {
+    return [this, process = supervisor_.process(Slot::a), count = bed_.view(Slot::a).rebalances] {
+      return supervisor_.process(Slot::a) != process || bed_.view(Slot::a).rebalances > count;
+    };
+  }
+
+  bool rebalance() {
+    const std::size_t members = member_count();
+    const Testbed::Condition is_done = has_rejoined();
+    holds_join_ = false;
+    if (fault_.action == Action::leave) supervisor_.stop(Slot::b);
+    bed_.wait_at_most(2s, [&] { return member_count() != members; });
+    holds_heartbeat_ = false;
+    bed_.wait_at_most(300ms, is_done);
+    held_.reset();
+    bed_.wait_at_most(rebalance_wait, is_done);
+    return has_join_waiting_;
+  }
+
+  bool freeze() {
+    supervisor_.set_frozen(Slot::a, true);
+    supervisor_.start(Slot::b);
+    bed_.feed_spare_wave();
+    const bool has_successor =
+        bed_.wait_until([this] { return bed_.view(Slot::b).is_reading && bed_.is_settled(); });
+    bed_.note(EntryKind::fault, supervisor_.process(Slot::a), "thaws");
+    held_.reset();
+    supervisor_.set_frozen(Slot::a, false);
+    bed_.wait_at_most(bed_.setup().known->joins_group() ? rebalance_wait : 1s + bed_.latency(),
+                      has_rejoined());
+    return has_successor;
+  }
+
+  void stop_second_instance() {
+    supervisor_.stop(Slot::b);
+    bed_.wait_at_most(Duration::max(), [this] { return supervisor_.process(Slot::b).empty(); });
+    supervisor_.reset_exit_count();
+  }
+
+  void slow_down() {
+    held_.reset();
+    for (int round = 0; round < 3; ++round) {
+      is_stalling_ = true;
+      bed_.wait_at_most(1s);
+      is_stalling_ = false;
+      bed_.gateway().step(0s);
+    }
+  }
+
+  // The client's timeouts run in real time.
+  void stall() {
+    is_stalling_ = true;
+    const Instant start = bed_.gateway().now();
+    const int aborts = bed_.view(Slot::a).aborts;
+    bed_.wait_at_most(stall_max, [&] {
+      return bed_.gateway().now() - start >= (held_->is_closed ? stall_min : stall_max) ||
+             supervisor_.process(Slot::a) != held_->process || bed_.view(Slot::a).aborts > aborts;
+    });
+    bed_.note(
+        EntryKind::fault, "",
+        held_->is_closed ? "the stall ends" : "the stall ends, with the client still waiting");
+  }
+
+  // The client retries on a new connection. The original arrives after the next Produce.
+  bool deliver_late() {
+    const SharedEntry original = std::exchange(held_, nullptr);
+    bed_.gateway().disconnect(original);
+    original->note = "delayed";
+    bed_.settle();
+    point_ = {Phase::after, ApiKey::produce};
+    trigger_count_ = 0;
+    if (!reach_point()) return false;
+    const auto response = bed_.gateway().call(original->broker, original->frame);
+    if (response)
+      bed_.note(EntryKind::fault, original->process,
+                "the delayed EndTxn arrives -> " +
+                    to_string(summarize_response(original->request, *response)));
+    return response.has_value();
+  }
+
+  Testbed& bed_;
+  Supervisor& supervisor_;
+  const Fault& fault_;
+  Point point_;
+  SharedEntry held_;
+  int trigger_count_ = 0;
+  bool is_armed_ = false;
+  bool is_stalling_ = false;
+  bool holds_join_ = false;
+  bool has_join_waiting_ = false;
+  bool holds_heartbeat_ = false;
+  std::optional<Instant> heartbeat_release_;
+};
+
+}  // namespace
+
+bool inject(Testbed& testbed, const Fault& fault) {
+  return !testbed.failure() && Injector(testbed, fault).run();
+}
+
+}  // namespace fencepost::check

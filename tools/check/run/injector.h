@@ -1,0 +1,12 @@
+// Injects one fault: feeds input until the program sends the fault's request, holds that request,
+// and acts. When it returns, nothing is held or frozen and only instance A is left.
+#pragma once
+
+#include "tools/check/run/testbed.h"
+
+namespace fencepost::check {
+
+// False if the request never came, or there was nothing to act on.
+bool inject(Testbed& testbed, const Fault& fault);
+
+}  // namespace fencepost::check

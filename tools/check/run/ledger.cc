@@ -1,0 +1,100 @@
+#include "tools/check/run/ledger.h"
+
+#include <utility>
+
+namespace fencepost::check {
+
+namespace {
+
+// Where several groups read a partition, the slowest counts. A group without members counts only
+// if no other has any, because it may have been abandoned.
+Offsets committed_offsets(const std::vector<minibroker::GroupState>& groups) {
+  Offsets active;
+  Offsets inactive;
+  for (const minibroker::GroupState& group : groups)
+    for (const minibroker::CommittedOffset& it : group.offsets) {
+      if (it.is_pending) continue;
+      Offsets& offsets = group.members.empty() ? inactive : active;
+      std::int64_t& offset = offsets.try_emplace({it.topic, it.partition}, it.offset).first->second;
+      offset = std::min(offset, it.offset);
+    }
+  active.merge(inactive);
+  return active;
+}
+
+}  // namespace
+
+bool Ledger::update(const minibroker::Cluster& cluster, const std::set<std::string>& subscribed) {
+  for (const minibroker::PartitionState& state : cluster.partitions(0)) {
+    const bool is_consumed = options_.is_input(state.topic) || subscribed.contains(state.topic);
+    if (!is_consumed && !options_.is_output(state.topic)) continue;
+    const TopicPartition partition{state.topic, state.index};
+    const Log& log = logs_[partition];
+    if (state.high_watermark > log.next_offset) {
+      const auto batches =
+          protocol::open_batches(cluster.replicated_batches(partition, log.next_offset));
+      for (const protocol::RecordBatchView& batch : *batches) read_batch(partition, batch);
+    }
+    if (is_consumed) ends_[partition] = log.end;
+  }
+  const Offsets previous = std::exchange(committed_, committed_offsets(cluster.groups()));
+  return std::exchange(has_new_value_, false) || previous != committed_;
+}
+
+void Ledger::read_batch(const TopicPartition& partition, const protocol::RecordBatchView& batch) {
+  Log& log = logs_[partition];
+  const protocol::RecordBatchHeader& header = batch.header();
+  log.next_offset = header.last_offset() + 1;
+  if (header.is_control_batch()) {
+    const std::optional<protocol::EndTransactionMarker> marker = read_marker(batch).value();
+    if (marker && marker->type == protocol::ControlType::commit)
+      for (const TopicRecord& record : log.open[header.producer_id]) commit(log, record);
+    log.open.erase(header.producer_id);
+    return;
+  }
+  const Result<std::vector<protocol::Record>> records = batch.records();
+  if (!records) return;
+  for (const protocol::Record& it : *records) {
+    TopicRecord record{partition,
+                       {to_nullable(it.key), to_nullable(it.value)},
+                       it.timestamp,
+                       it.offset,
+                       it.headers};
+    if (header.is_transactional())
+      log.open[header.producer_id].push_back(std::move(record));
+    else
+      commit(log, record);
+  }
+}
+
+void Ledger::commit(Log& log, const TopicRecord& record) {
+  log.end = std::max(log.end, record.offset + 1);
+  if (!options_.is_output(record.partition.topic)) return;
+  ++output_count_;
+  const auto& [key, value] = record.payload;
+  has_new_value_ |= std::exchange(log.last_values[key], value) != value;
+  log.committed.emplace(record.offset, record);
+}
+
+Output Ledger::output() const {
+  Output output;
+  for (const std::string& topic : options_.outputs) output[topic];
+  for (const auto& [partition, log] : logs_)
+    for (const auto& [offset, record] : log.committed) output[partition.topic].push_back(record);
+  return output;
+}
+
+Offsets Ledger::lags() const {
+  Offsets lags;
+  for (const auto& [partition, end] : ends_)
+    if (end > 0)
+      lags[partition] = end - (committed_.contains(partition) ? committed_.at(partition) : 0);
+  return lags;
+}
+
+bool Ledger::are_offsets_complete() const {
+  const Offsets all = lags();
+  return !all.empty() && std::ranges::all_of(all, [](const auto& it) { return it.second <= 0; });
+}
+
+}  // namespace fencepost::check

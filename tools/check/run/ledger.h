@@ -1,0 +1,52 @@
+// Follows the cluster's logs and group offsets: what the program has committed so far, and whether
+// that covers its input.
+#pragma once
+
+#include <set>
+
+#include "minibroker/cluster.h"
+#include "tools/check/options.h"
+#include "tools/check/records.h"
+
+namespace fencepost::check {
+
+using Offsets = std::map<TopicPartition, std::int64_t>;
+
+class Ledger {
+ public:
+  explicit Ledger(const Options& options) : options_(options) {}
+
+  // `subscribed` adds topics to the input whose offsets must be committed, such as repartition
+  // topics. True if an offset has changed, or a key in the output has a new value.
+  bool update(const minibroker::Cluster& cluster, const std::set<std::string>& subscribed);
+
+  // Includes committed records above the last stable offset.
+  Output output() const;
+  std::size_t output_count() const { return output_count_; }
+  // For each consumed partition, the offset after its last committed record.
+  const Offsets& ends() const { return ends_; }
+  // For each of these that has records, by how much the committed offset is lower.
+  Offsets lags() const;
+  bool are_offsets_complete() const;
+
+ private:
+  struct Log {
+    std::int64_t next_offset = 0;
+    std::int64_t end = 0;
+    std::map<std::int64_t, RecordList> open;        // by producer id
+    std::map<std::int64_t, TopicRecord> committed;  // by offset; for output only
+    std::map<Nullable, Nullable> last_values;
+  };
+
+  void read_batch(const TopicPartition& partition, const protocol::RecordBatchView& batch);
+  void commit(Log& log, const TopicRecord& record);
+
+  const Options& options_;
+  std::map<TopicPartition, Log> logs_;
+  Offsets ends_;
+  Offsets committed_;
+  std::size_t output_count_ = 0;
+  bool has_new_value_ = false;
+};
+
+}  // namespace fencepost::check

@@ -1,0 +1,90 @@
+#include "tools/check/run/observer.h"
+
+#include "protocol/messages/consumer_group_heartbeat.h"
+#include "protocol/messages/join_group.h"
+#include "protocol/records/consumer_protocol.h"
+#include "tools/simulation/frames.h"
+
+namespace fencepost::check {
+
+using protocol::ApiKey;
+
+bool Observer::on_request(const Entry& entry) {
+  const minibroker::sim::RequestSummary& request = entry.request;
+  ProcessView& process = views_[entry.process];
+  process.has_connected = true;
+  if (request.is_readable) profile_.api_versions[request.api_key] = request.api_version;
+  process.is_reading |=
+      entry.is(ApiKey::fetch) || entry.is(ApiKey::offset_fetch) || entry.is(ApiKey::list_offsets);
+  if (entry.is(ApiKey::produce))
+    profile_.written_topics.insert(request.topics.begin(), request.topics.end());
+  if (!entry.is(ApiKey::fetch)) return false;
+  bool is_further = false;
+  for (const minibroker::sim::PartitionSummary& it : request.partitions) {
+    if (!it.offset) continue;
+    profile_.read_topics.insert(it.partition.topic);
+    process.positions[it.partition] = *it.offset;
+    if (!options_.is_input(it.partition.topic)) continue;
+    profile_.reads_uncommitted |= request.is_read_committed != true;
+    const auto [furthest, is_first] = furthest_.try_emplace(it.partition, -1);
+    profile_.starts_at_log_end |= is_first && *it.offset > 0;
+    is_further |= *it.offset > furthest->second;
+    furthest->second = std::max(furthest->second, *it.offset);
+  }
+  return is_further;
+}
+
+void Observer::on_outcome(const Entry& entry) {
+  ProcessView& process = views_[entry.process];
+  if (entry.is(ApiKey::produce) && (entry.succeeded() || !entry.request.expects_response))
+    ++process.writes;
+  if (entry.request.is_commit == false) ++process.aborts;
+  if (!entry.response) return;
+  if (entry.is(ApiKey::offset_fetch))
+    process.is_blocked = entry.response->error == protocol::ErrorCode::unstable_offset_commit;
+  note_membership(entry, *entry.response);
+  if (!entry.succeeded()) return;
+  if (entry.is(ApiKey::init_producer_id)) owners_[entry.request.transactional_id] = entry.process;
+  note_subscription(entry);
+}
+
+void Observer::note_membership(const Entry& entry,
+                               const minibroker::sim::ResponseSummary& response) {
+  ProcessView& process = views_[entry.process];
+  const bool is_consumer_protocol = entry.is(ApiKey::consumer_group_heartbeat);
+  if (entry.is(ApiKey::leave_group) ||
+      (is_consumer_protocol && entry.request.generation.value_or(0) < 0)) {
+    process.has_left = true;
+  } else if ((entry.is(ApiKey::join_group) || is_consumer_protocol) &&
+             !response.member_id.empty()) {
+    process.has_left = false;
+    process.members.emplace(entry.request.group_id, response.member_id);
+  }
+  const bool has_new_epoch =
+      is_consumer_protocol && response.generation != entry.request.generation;
+  if (entry.succeeded() && (entry.is(ApiKey::sync_group) || has_new_epoch)) ++process.rebalances;
+}
+
+// The broker has accepted the request, so it can be decoded.
+void Observer::note_subscription(const Entry& entry) {
+  if (entry.is(ApiKey::consumer_group_heartbeat)) {
+    const auto topics = simulation::request_in<protocol::ConsumerGroupHeartbeatRequest>(entry.frame)
+                            .subscribed_topic_names;
+    if (topics) subscribed_.insert(topics->begin(), topics->end());
+  }
+  if (!entry.is(ApiKey::join_group)) return;
+  const auto request = simulation::request_in<protocol::JoinGroupRequest>(entry.frame);
+  if (request.protocol_type != "consumer" || request.protocols.empty()) return;
+  protocol::Reader reader(request.protocols.front().metadata);
+  reader.int16();  // every version begins with the fields of version 0
+  protocol::ConsumerProtocolSubscription subscription;
+  if (protocol::Codec<protocol::ConsumerProtocolSubscription>::decode(reader, 0, subscription))
+    subscribed_.insert(subscription.topics.begin(), subscription.topics.end());
+}
+
+std::string Observer::owner_of(const std::string& transactional_id) const {
+  const auto found = owners_.find(transactional_id);
+  return found == owners_.end() ? std::string() : found->second;
+}
+
+}  // namespace fencepost::check

@@ -1,0 +1,50 @@
+// Learns from the requests of a run which process owns which members and transactions, and how far
+// each has read.
+#pragma once
+
+#include "tools/check/profile.h"
+#include "tools/check/run/history.h"
+#include "tools/check/run/ledger.h"
+
+namespace fencepost::check {
+
+struct ProcessView {
+  std::set<std::pair<std::string, std::string>> members;  // group id and member id
+  Offsets positions;                                      // of its latest Fetch requests
+  int rebalances = 0;                                     // that it has completed
+  int writes = 0;                                         // accepted Produce requests
+  int aborts = 0;
+  bool has_connected = false;
+  bool is_reading = false;  // it has asked for offsets or records
+  bool is_blocked = false;  // its last OffsetFetch met offsets of an open transaction
+  bool has_left = false;
+};
+
+class Observer {
+ public:
+  explicit Observer(const Options& options) : options_(options) {}
+
+  // True if the request reads further into the input than any before it.
+  bool on_request(const Entry& entry);
+  void on_outcome(const Entry& entry);
+
+  ProcessView& view(const std::string& process) { return views_[process]; }
+  std::map<std::string, ProcessView>& views() { return views_; }
+  // Empty if no process of the program has initialised that id.
+  std::string owner_of(const std::string& transactional_id) const;
+  const std::set<std::string>& subscribed_topics() const { return subscribed_; }
+  const Profile& profile() const { return profile_; }
+
+ private:
+  void note_subscription(const Entry& entry);
+  void note_membership(const Entry& entry, const minibroker::sim::ResponseSummary& response);
+
+  const Options& options_;
+  Profile profile_;
+  std::map<std::string, ProcessView> views_;
+  std::map<std::string, std::string> owners_;
+  std::set<std::string> subscribed_;
+  Offsets furthest_;
+};
+
+}  // namespace fencepost::check

@@ -1,0 +1,29 @@
+// Reads a process and its descendants from /proc. What the kernel does not offer stays zero.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "protocol/base/time.h"
+
+namespace fencepost::check {
+
+struct ThreadTimes {
+  Duration running{};
+  Duration waiting{};  // runnable, without a CPU
+};
+
+struct ProcessTree {
+  std::vector<int> processes;  // the root first
+  std::map<int, ThreadTimes> threads;
+  std::int64_t memory_bytes = 0;
+};
+
+ProcessTree read_process_tree(int root);
+
+// What this process may use, within its CPU affinity and cgroup.
+double available_cores();
+std::int64_t available_memory_bytes();
+
+}  // namespace fencepost::check

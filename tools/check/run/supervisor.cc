@@ -1,0 +1,175 @@
+#include "tools/check/run/supervisor.h"
+
+#include <fmt/format.h>
+
+#include <csignal>
+#include <cstdlib>
+
+namespace fencepost::check {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr Duration shutdown_grace = 10s;
+constexpr Duration restart_backoff = 200ms;  // per exit in a row
+constexpr Duration usage_interval = 1s;
+constexpr double clock_rate_min = 0.2;
+
+void substitute(std::string& text, std::string_view placeholder, const std::string& value) {
+  for (std::size_t at = 0; (at = text.find(placeholder, at)) != std::string::npos;
+       at += value.size())
+    text.replace(at, placeholder.size(), value);
+}
+
+char letter_of(Slot slot) {
+  return slot == Slot::a ? 'A' : 'B';
+}
+
+}  // namespace
+
+Supervisor::Supervisor(const Options& options, Deployment deployment, const Watchdog& watchdog,
+                       Gateway& gateway, Note note)
+    : options_(options),
+      deployment_(std::move(deployment)),
+      watchdog_(watchdog),
+      gateway_(gateway),
+      note_(std::move(note)),
+      updated_at_(gateway.now()),
+      sampled_at_(updated_at_) {}
+
+Supervisor::~Supervisor() {
+  for (const Slot slot : {Slot::a, Slot::b}) {
+    at(slot).process.reset();
+    std::error_code ignored;
+    std::filesystem::remove_all(scratch_folder(slot), ignored);
+  }
+}
+
+void Supervisor::stop(Slot slot) {
+  at(slot).is_wanted = false;
+  terminate(slot);
+}
+
+void Supervisor::terminate(Slot slot) {
+  Instance& instance = at(slot);
+  if (!instance.process || instance.kill_at) return;
+  note_(instance.name, "gets SIGTERM");
+  instance.process->send(SIGTERM);
+  instance.kill_at = now_ + shutdown_grace;
+}
+
+void Supervisor::kill(Slot slot) {
+  Instance& instance = at(slot);
+  instance.process.reset();
+  instance.name.clear();
+  instance.kill_at.reset();
+  instance.is_frozen = false;
+  instance.start_at = now_ + restart_backoff * exit_count_;
+  gateway_.assign(slot, "");
+}
+
+void Supervisor::set_frozen(Slot slot, bool is_frozen) {
+  Instance& instance = at(slot);
+  if (!instance.process) return;
+  instance.process->send(is_frozen ? SIGSTOP : SIGCONT);
+  instance.is_frozen = is_frozen;
+}
+
+Result<void> Supervisor::update() {
+  advance_clock();
+  for (const Slot slot : {Slot::a, Slot::b}) {
+    const Instance& instance = at(slot);
+    if (instance.process)
+      notice_exit(slot);
+    else if (instance.is_wanted && now_ >= instance.start_at)
+      return launch(slot);
+  }
+  return {};
+}
+
+bool Supervisor::is_active(const std::string& process) const {
+  return std::ranges::any_of(instances_, [&](const Instance& it) {
+    return it.process && it.name == process && !it.is_frozen;
+  });
+}
+
+bool Supervisor::is_changing() const {
+  return std::ranges::any_of(
+      instances_, [](const Instance& it) { return it.kill_at || (it.is_wanted && !it.process); });
+}
+
+std::filesystem::path Supervisor::scratch_folder(Slot slot) const {
+  return deployment_.folder / fmt::format("{}.tmp", letter_of(slot));
+}
+
+std::string Supervisor::log_file(Slot slot) const {
+  return deployment_.folder / (at(slot).name + ".log");
+}
+
+Result<void> Supervisor::launch(Slot slot) {
+  Instance& instance = at(slot);
+  instance.name = fmt::format("{}{}", letter_of(slot), ++instance.start_count);
+  const std::string scratch = scratch_folder(slot);
+  std::filesystem::create_directories(scratch);
+  const std::string id =
+      std::to_string(deployment_.instance_ids.at(static_cast<std::size_t>(slot)));
+  // The JVM ignores TMPDIR, and Kafka Streams keeps its state under java.io.tmpdir by default.
+  const char* java_options = std::getenv("JAVA_TOOL_OPTIONS");
+  Launch launch{options_.command,
+                {{"BOOTSTRAP_SERVERS", gateway_.bootstrap(slot)},
+                 {"FENCEPOST_INSTANCE", id},
+                 {"TMPDIR", scratch},
+                 {"JAVA_TOOL_OPTIONS", fmt::format("-Djava.io.tmpdir=\"{}\" {}", scratch,
+                                                   java_options == nullptr ? "" : java_options)}},
+                log_file(slot)};
+  for (std::string& argument : launch.command) {
+    substitute(argument, "{bootstrap}", gateway_.bootstrap(slot));
+    substitute(argument, "{instance}", id);
+    substitute(argument, "{dir}", scratch);
+  }
+  gateway_.assign(slot, instance.name);
+  Result<std::unique_ptr<Process>> started = Process::start(std::move(launch), watchdog_);
+  if (!started) return started.error();
+  instance.process = std::move(*started);
+  note_(instance.name, "starts");
+  return {};
+}
+
+void Supervisor::notice_exit(Slot slot) {
+  Instance& instance = at(slot);
+  if (instance.kill_at) {
+    const bool is_running = instance.process->has_survivors();
+    if (is_running && now_ < *instance.kill_at) return;
+    note_(instance.name, is_running ? "is killed, because SIGTERM did not end it" : "exits");
+  } else {
+    const std::optional<int> code = instance.process->exit_code();
+    if (!code) return;
+    ++exit_count_;
+    const std::string line = last_log_line(log_file(slot));
+    last_exit_ = fmt::format("exits with code {}{}{}", *code, line.empty() ? "" : ": ", line);
+    note_(instance.name, last_exit_);
+  }
+  kill(slot);
+}
+
+void Supervisor::advance_clock() {
+  const Instant real_now = gateway_.now();
+  // A long gap means that the check itself was not running, and served no requests.
+  const Duration passed =
+      std::min<Duration>(real_now - std::exchange(updated_at_, real_now), 200ms);
+  now_ += std::chrono::duration_cast<Duration>(passed * clock_rate_);
+  if (real_now - sampled_at_ < usage_interval) return;
+  Duration waiting{};
+  for (Instance& instance : instances_) {
+    if (!instance.process) continue;
+    const Usage usage = instance.process->take_usage();
+    waiting = std::max(waiting, usage.times.waiting);
+    usage_.times.running += usage.times.running;
+    usage_.memory_bytes = std::max(usage_.memory_bytes, usage.memory_bytes);
+  }
+  const Duration interval = real_now - std::exchange(sampled_at_, real_now);
+  clock_rate_ = std::max(1 - to_seconds(waiting) / to_seconds(interval), clock_rate_min);
+}
+
+}  // namespace fencepost::check

@@ -1,0 +1,91 @@
+// Runs the instances of the program, and restarts one that exits. It also keeps program time, which
+// slows down while their threads wait for a CPU, so that a busy machine causes no timeout.
+#pragma once
+
+#include <array>
+
+#include "tools/check/options.h"
+#include "tools/check/run/gateway.h"
+#include "tools/check/run/process.h"
+
+namespace fencepost::check {
+
+struct Deployment {
+  std::filesystem::path folder;  // for logs and scratch directories
+  // {instance} of A and B. They are equal if B replaces A rather than sharing its work.
+  std::array<int, 2> instance_ids{};
+};
+
+class Supervisor {
+ public:
+  using Note = std::function<void(const std::string& process, const std::string& text)>;
+
+  Supervisor(const Options& options, Deployment deployment, const Watchdog& watchdog,
+             Gateway& gateway, Note note);
+  ~Supervisor();
+  Supervisor(const Supervisor&) = delete;
+  Supervisor& operator=(const Supervisor&) = delete;
+
+  // These two take effect in a later update(). stop() sends SIGTERM, and SIGKILL after a while.
+  void start(Slot slot) { at(slot).is_wanted = true; }
+  void stop(Slot slot);
+  // After these two, the instance starts again.
+  void terminate(Slot slot);
+  void kill(Slot slot);
+  void set_frozen(Slot slot, bool is_frozen);
+
+  // Error: the program cannot be started.
+  Result<void> update();
+
+  Duration now() const { return now_; }
+  // The name of the slot's process; empty if it has none.
+  const std::string& process(Slot slot) const { return at(slot).name; }
+  bool is_frozen(Slot slot) const { return at(slot).is_frozen; }
+  // Whether the process exists and is not frozen.
+  bool is_active(const std::string& process) const;
+  // Whether an instance is about to start or stop.
+  bool is_changing() const;
+
+  // Exits that nobody asked for, since the last reset.
+  int exit_count() const { return exit_count_; }
+  void reset_exit_count() { exit_count_ = 0; }
+  // The code and the last log line of the latest such exit.
+  const std::string& last_exit() const { return last_exit_; }
+  const Usage& usage() const { return usage_; }
+
+ private:
+  struct Instance {
+    std::unique_ptr<Process> process;
+    std::string name;
+    int start_count = 0;
+    bool is_wanted = false;
+    bool is_frozen = false;
+    Duration start_at{};
+    std::optional<Duration> kill_at;  // set once it has been sent SIGTERM
+  };
+
+  Instance& at(Slot slot) { return instances_.at(static_cast<std::size_t>(slot)); }
+  const Instance& at(Slot slot) const { return instances_.at(static_cast<std::size_t>(slot)); }
+  std::filesystem::path scratch_folder(Slot slot) const;
+  std::string log_file(Slot slot) const;
+  Result<void> launch(Slot slot);
+  void notice_exit(Slot slot);
+  void advance_clock();
+
+  const Options& options_;
+  Deployment deployment_;
+  const Watchdog& watchdog_;
+  Gateway& gateway_;
+  Note note_;
+  std::array<Instance, 2> instances_;
+  int exit_count_ = 0;
+  std::string last_exit_;
+  Usage usage_;  // total times, and the peak of memory
+
+  Duration now_{};
+  double clock_rate_ = 1;
+  Instant updated_at_;
+  Instant sampled_at_;
+};
+
+}  // namespace fencepost::check

@@ -1,0 +1,266 @@
+#include "tools/check/run/testbed.h"
+
+#include <fmt/format.h>
+
+namespace fencepost::check {
+
+using namespace std::chrono_literals;
+using protocol::ApiKey;
+
+namespace {
+
+constexpr int exits_in_a_row_max = 8;
+
+// Idle polling and lookups, which would bury the rest of the history.
+bool is_routine(const Entry& entry) {
+  if (entry.is(ApiKey::api_versions) || entry.is(ApiKey::metadata) ||
+      entry.is(ApiKey::find_coordinator))
+    return true;
+  if (entry.response && !entry.succeeded()) return false;
+  if (entry.is(ApiKey::consumer_group_heartbeat) && entry.response)
+    return entry.response->generation == entry.request.generation &&
+           entry.response->partitions.empty();
+  return entry.is(ApiKey::heartbeat) || (entry.is(ApiKey::fetch) && !entry.has_fetched_records());
+}
+
+}  // namespace
+
+Testbed::Testbed(const RunSetup& setup)
+    : setup_(setup),
+      observer_(setup.options),
+      ledger_(setup.options),
+      gateway_(setup.options.cluster, {[this](const SharedEntry& entry) {
+                                         if (observer_.on_request(*entry))
+                                           progress_at_ = supervisor_.now();
+                                       },
+                                       [this](const SharedEntry& entry) { on_outcome(entry); },
+                                       [this](const SharedEntry& entry, Phase phase) {
+                                         return supervisor_.is_frozen(entry->slot) ||
+                                                (hold_ && hold_(entry, phase));
+                                       }}),
+      operator_(gateway_, setup.options.cluster.transaction_max_timeout),
+      supervisor_(setup.options, setup.deployment, setup.watchdog, gateway_,
+                  [this](const std::string& process, const std::string& text) {
+                    note(EntryKind::lifecycle, process, text);
+                  }),
+      started_at_(gateway_.now()) {}
+
+Profile Testbed::profile() const {
+  Profile profile = observer_.profile();
+  const Offsets lags = ledger_.lags();
+  profile.commits_all_offsets = ledger_.are_offsets_complete();
+  profile.commits_one_too_low =
+      !lags.empty() && std::ranges::all_of(lags, [](const auto& it) { return it.second == 1; });
+  profile.latency = latency_;
+  profile.busy_cores =
+      to_seconds(supervisor_.usage().times.running) / to_seconds(supervisor_.now() + 1ms);
+  profile.memory_bytes = supervisor_.usage().memory_bytes;
+  return profile;
+}
+
+void Testbed::note(EntryKind kind, const std::string& process, const std::string& text) {
+  Entry& entry = *history_.emplace_back(std::make_shared<Entry>());
+  entry.kind = kind;
+  entry.at = gateway_.now() - started_at_;
+  entry.process = process;
+  entry.note = text;
+  if (kind == EntryKind::fault) progress_at_ = supervisor_.now();
+  is_stale_ = true;
+}
+
+void Testbed::on_outcome(const SharedEntry& entry) {
+  observer_.on_outcome(*entry);
+  if (is_routine(*entry)) return;
+  entry->at = gateway_.now() - started_at_;
+  history_.push_back(entry);
+  is_stale_ = true;
+  has_fetched_wave_ |= entry->has_fetched_records();
+  if (entry->has_fetched_records() || entry->request.is_commit == false ||
+      entry->is(ApiKey::join_group) || entry->is(ApiKey::sync_group))
+    active_at_ = supervisor_.now();
+}
+
+void Testbed::feed(WaveMode mode) {
+  if (failure_) {
+    ++next_wave_;
+    return;
+  }
+  const Wave& wave = setup_.input.at(next_wave_++);
+  note(EntryKind::input, "", fmt::format("input records: {}", wave.records.size()));
+  input_count_ += wave.records.size();
+  has_fetched_wave_ = false;
+  operator_.write(wave, mode);
+  refresh();
+  has_output_for_wave_ = false;
+  fed_at_ = progress_at_ = consumed_at_ = supervisor_.now();
+}
+
+void Testbed::feed_spare_wave() {
+  if (waves_left() > 1) feed();
+}
+
+void Testbed::feed_rest() {
+  while (waves_left() > 0) feed();
+}
+
+void Testbed::end_input_transaction(bool is_commit) {
+  note(EntryKind::fault, "",
+       is_commit ? "the input transaction commits" : "the input transaction aborts");
+  operator_.end_transaction(is_commit);
+  refresh();
+}
+
+bool Testbed::expire_transactions(const std::function<bool(const std::string&)>& is_chosen) {
+  bool has_expired = false;
+  for (const auto& [id, process] : open_transactions_)
+    if (is_chosen(process) && gateway_.cluster().expire_transaction(id, gateway_.now())) {
+      note(EntryKind::lifecycle, process, "its open transaction times out");
+      active_at_ = supervisor_.now();
+      has_expired = true;
+    }
+  return has_expired;
+}
+
+bool Testbed::wait_at_most(Duration limit, const Condition& condition) {
+  const Duration start = supervisor_.now();
+  for (; !failure_; step()) {
+    if (condition && condition()) return true;
+    if (supervisor_.now() - start >= limit) break;
+  }
+  return false;
+}
+
+bool Testbed::wait_until(const Condition& condition) {
+  bool has_expired = false;
+  for (; !failure_; step()) {
+    if (condition()) return true;
+    // Two instances with one transactional id can fence each other for ever.
+    if (supervisor_.exit_count() >= 3 && !supervisor_.process(Slot::b).empty()) break;
+    if (has_stalled_ || stalled_for() >= setup_.options.timeout) {
+      has_stalled_ = supervisor_.process(Slot::b).empty();
+      break;
+    }
+    // The program may have abandoned a producer, and now be waiting for its transaction timeout.
+    if (setup_.known != nullptr && !has_expired && stalled_for() > 15s + 3 * latency())
+      has_expired = expire_transactions([](const std::string&) { return true; });
+    restart_if_shut_down();
+  }
+  return false;
+}
+
+bool Testbed::settle() {
+  return wait_until([this] { return is_settled(); });
+}
+
+bool Testbed::is_settled() {
+  if (supervisor_.is_changing() || has_open_transaction()) return false;
+  const bool is_learning = setup_.known == nullptr;
+  if (ledger_.are_offsets_complete())
+    return !is_learning || has_output_for_wave_ || quiet_for() >= 3 * setup_.options.settle;
+  if (!has_read_all()) return false;
+  if (has_output_for_wave_ || (is_learning && !has_fetched_wave_)) return quiet_for() >= 700ms;
+  // By default, this outlasts the 30 seconds between two commits of Kafka Streams.
+  if (is_learning) return quiet_for() >= setup_.options.timeout * 6 / 10;
+  return quiet_for() >= 1500ms + latency() * 3 / 2;
+}
+
+bool Testbed::has_read_all() {
+  return std::ranges::all_of(ledger_.ends(), [&](const auto& end) {
+    return std::ranges::any_of(std::array{Slot::a, Slot::b}, [&](Slot slot) {
+      const Offsets& positions = view(slot).positions;
+      if (supervisor_.is_frozen(slot) || positions.empty()) return false;
+      return (positions.contains(end.first) ? positions.at(end.first) : 0) >= end.second;
+    });
+  });
+}
+
+bool Testbed::has_open_transaction() const {
+  return std::ranges::any_of(open_transactions_,
+                             [&](const auto& it) { return supervisor_.is_active(it.second); });
+}
+
+void Testbed::restart_stalled_program() {
+  note(EntryKind::fault, supervisor_.process(Slot::a), "has stopped working, and is restarted");
+  supervisor_.terminate(Slot::a);
+  has_stalled_ = false;
+}
+
+void Testbed::step() {
+  gateway_.step(50ms);
+  if (const Result<void> updated = supervisor_.update(); !updated) failure_ = updated.error();
+  if (is_stale_ || gateway_.now() - refreshed_at_ > 250ms) {
+    refresh();
+    expire_leftovers();
+    look_for_failure();
+  }
+}
+
+void Testbed::refresh() {
+  is_stale_ = false;
+  refreshed_at_ = gateway_.now();
+  const std::size_t output_count = ledger_.output_count();
+  const Offsets lags = ledger_.lags();
+  if (ledger_.update(gateway_.cluster(), observer_.subscribed_topics())) {
+    progress_at_ = supervisor_.now();
+    supervisor_.reset_exit_count();
+    has_stalled_ = false;
+  }
+  if (lags != ledger_.lags()) consumed_at_ = supervisor_.now();
+  if (ledger_.output_count() > output_count && !std::exchange(has_output_for_wave_, true) &&
+      next_wave_ > 1)
+    latency_ = std::max(latency_, supervisor_.now() - fed_at_);
+  open_transactions_.clear();
+  for (const minibroker::TransactionState& it : gateway_.cluster().transactions()) {
+    const std::string owner = observer_.owner_of(it.transactional_id);
+    if (!owner.empty() && (it.state == "Ongoing" || it.state.starts_with("Prepare")))
+      open_transactions_[it.transactional_id] = owner;
+  }
+}
+
+// Sessions of dead and frozen processes end at once. Their transactions stay open until a successor
+// waits for them, because a successor that does not wait may be making a mistake.
+void Testbed::expire_leftovers() {
+  bool is_waiting = false;
+  for (auto& [process, seen] : observer_.views()) {
+    if (supervisor_.is_active(process))
+      is_waiting |= std::exchange(seen.is_blocked, false) ||
+                    (seen.is_reading && quiet_for() >= 1s + latency() && !has_open_transaction());
+    else
+      for (const auto& [group_id, member_id] : std::exchange(seen.members, {}))
+        operator_.remove_member(group_id, member_id);
+  }
+  if (is_waiting)
+    expire_transactions([&](const std::string& it) { return !supervisor_.is_active(it); });
+}
+
+// After a fatal error, some frameworks close their consumer and leave the process running.
+void Testbed::restart_if_shut_down() {
+  if (setup_.known == nullptr || stalled_for() < 10s || supervisor_.is_changing()) return;
+  const ProcessView& seen = view(Slot::a);
+  if (seen.has_connected && (seen.has_left || !gateway_.has_connections(Slot::a)) &&
+      !supervisor_.is_frozen(Slot::a)) {
+    note(EntryKind::lifecycle, supervisor_.process(Slot::a), "has closed its consumer");
+    supervisor_.terminate(Slot::a);
+  }
+}
+
+void Testbed::look_for_failure() {
+  const bool has_connected = !observer_.profile().api_versions.empty();
+  const Duration timeout = setup_.options.timeout;
+  std::string reason = operator_.failure();
+  if (setup_.stop.stop_requested())
+    reason = "interrupted";
+  else if (!has_connected && supervisor_.exit_count() >= 3)
+    reason = "the program never connected: it " + supervisor_.last_exit();
+  else if (!has_connected && supervisor_.now() >= timeout / 2)
+    reason =
+        "the program never connected; it must use BOOTSTRAP_SERVERS or {bootstrap}, without TLS";
+  else if (supervisor_.exit_count() >= exits_in_a_row_max)
+    reason = "the program never caught up: again and again it " + supervisor_.last_exit();
+  else if (supervisor_.now() - consumed_at_ > 3 * timeout ||
+           ledger_.output_count() > 100'000 + 100 * input_count_)
+    reason = "the program never caught up: it keeps writing output without new input";
+  if (!reason.empty() && !failure_) failure_ = Error{ErrorKind::stalled, reason};
+}
+
+}  // namespace fencepost::check

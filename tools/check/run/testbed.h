@@ -1,0 +1,108 @@
+// One cluster with the program running against it, on one thread. A run is a script that acts on
+// the testbed and waits; requests are served only while it waits. Durations are program time.
+#pragma once
+
+#include <stop_token>
+
+#include "tools/check/run/cluster_operator.h"
+#include "tools/check/run/observer.h"
+#include "tools/check/run/supervisor.h"
+
+namespace fencepost::check {
+
+struct RunSetup {
+  const Options& options;
+  const Watchdog& watchdog;
+  const Input& input;
+  const Profile* known;  // null in a fault-free run
+  Deployment deployment;
+  std::stop_token stop;
+};
+
+class Testbed {
+ public:
+  using Condition = std::function<bool()>;
+  using Hold = std::function<bool(const SharedEntry&, Phase)>;
+
+  explicit Testbed(const RunSetup& setup);
+
+  Gateway& gateway() { return gateway_; }
+  ClusterOperator& cluster_operator() { return operator_; }
+  Supervisor& supervisor() { return supervisor_; }
+  const Ledger& ledger() const { return ledger_; }
+  const RunSetup& setup() const { return setup_; }
+  const History& history() const { return history_; }
+  ProcessView& view(Slot slot) { return observer_.view(supervisor_.process(slot)); }
+  Profile profile() const;
+
+  void note(EntryKind kind, const std::string& process, const std::string& text);
+  // Chooses the requests that wait. Those of a frozen instance always do.
+  void set_hold(Hold hold) { hold_ = std::move(hold); }
+
+  std::size_t waves_left() const { return setup_.input.size() - next_wave_; }
+  void feed(WaveMode mode = WaveMode::plain);
+  // Does nothing if only the wave for after the last fault is left.
+  void feed_spare_wave();
+  void feed_rest();
+  void end_input_transaction(bool is_commit);
+
+  // Times out the open transactions of the chosen processes. False if there is none.
+  bool expire_transactions(const std::function<bool(const std::string& process)>& is_chosen);
+
+  // All three return false if the condition has not come true, and at once after a failure.
+  bool wait_at_most(Duration limit, const Condition& condition = {});
+  // Gives up when the program has made no progress for the timeout.
+  bool wait_until(const Condition& condition);
+  // Waits until the program seems to be done with its input. It paces a run, and decides nothing.
+  bool settle();
+
+  bool is_settled();
+  bool has_read_all();
+  // Counts only transactions of processes that could still end them.
+  bool has_open_transaction() const;
+  // Since the last new input, offset or output value.
+  Duration stalled_for() const { return supervisor_.now() - progress_at_; }
+  // The same, but rereading, aborting and rebalancing also end the quiet.
+  Duration quiet_for() const { return supervisor_.now() - std::max(progress_at_, active_at_); }
+  Duration latency() const { return setup_.known != nullptr ? setup_.known->latency : latency_; }
+  // Restarts instance A and the timeout.
+  void restart_stalled_program();
+
+  // Why the run cannot go on.
+  const std::optional<Error>& failure() const { return failure_; }
+
+ private:
+  void on_outcome(const SharedEntry& entry);
+  void step();
+  void refresh();
+  void expire_leftovers();
+  void restart_if_shut_down();
+  void look_for_failure();
+
+  const RunSetup& setup_;
+  History history_;
+  Observer observer_;
+  Ledger ledger_;
+  Hold hold_;
+  Gateway gateway_;
+  ClusterOperator operator_;
+  Supervisor supervisor_;
+  Instant started_at_;
+  Instant refreshed_at_;
+  std::optional<Error> failure_;
+
+  std::size_t next_wave_ = 0;
+  std::size_t input_count_ = 0;
+  std::map<std::string, std::string> open_transactions_;  // transactional id to process
+  bool is_stale_ = false;                                 // the cluster has changed since refresh()
+  bool has_fetched_wave_ = false;
+  bool has_output_for_wave_ = false;
+  bool has_stalled_ = false;
+  Duration fed_at_{};
+  Duration progress_at_{};
+  Duration active_at_{};
+  Duration consumed_at_{};  // when the committed offsets last changed
+  Duration latency_{};
+};
+
+}  // namespace fencepost::check

@@ -1,0 +1,29 @@
+// Makes sure that no started process outlives this one. A forked watchdog kills the registered
+// process groups when its socket closes, which also happens after SIGKILL.
+#pragma once
+
+#include <vector>
+
+namespace fencepost::check {
+
+class Watchdog {
+ public:
+  // Forks, so it must be constructed before any thread is started.
+  Watchdog();
+  // Also kills descendants that have detached themselves from their process group.
+  ~Watchdog();
+  Watchdog(const Watchdog&) = delete;
+  Watchdog& operator=(const Watchdog&) = delete;
+
+  // Both may be called from any thread.
+  void watch(int process_group) const { tell(process_group); }
+  void forget(int process_group) const { tell(-process_group); }
+
+ private:
+  void tell(int message) const;
+
+  int socket_ = -1;
+  std::vector<int> inherited_;  // children of the shell that became this process; they are spared
+};
+
+}  // namespace fencepost::check

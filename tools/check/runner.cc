@@ -1,0 +1,119 @@
+#include "tools/check/runner.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include "protocol/base/terminal_text.h"
+#include "protocol/base/text.h"
+#include "tools/check/judge/verifier.h"
+#include "tools/check/plan/plan.h"
+#include "tools/check/report/files.h"
+
+namespace fencepost::check {
+
+namespace {
+
+// Short, because the program may create Unix sockets below it.
+std::string run_folder_name(int number, std::string name) {
+  std::ranges::replace_if(
+      name, [](unsigned char it) { return std::isalnum(it) == 0; }, '-');
+  return fmt::format("{:03}-{}", number, name.substr(0, 32));
+}
+
+Result<void> save_run(const RunSetup& setup, const Run& run) {
+  std::string lines;
+  for (const SharedEntry& entry : run.history) lines += entry_line(*entry) + '\n';
+  Result<void> saved = save_file(setup.deployment.folder / "requests.log", lines);
+  const bool are_records_needed = setup.known == nullptr || !run.findings.empty();
+  return saved && are_records_needed ? save_records(setup, run.output) : saved;
+}
+
+}  // namespace
+
+SavedRun Runner::fault_free(const std::string& name, const Input& input,
+                            const std::stop_token& stop) {
+  return run_and_save({name, {}}, input, nullptr, stop, [this](const RunSetup& setup) {
+    Run run = run_fault_free(setup);
+    if (run.problem || options_.verify_command.empty()) return run;
+    if (Result<Findings> findings = verify(setup, run.output))
+      run.findings = std::move(*findings);
+    else
+      run.problem = findings.error();
+    return run;
+  });
+}
+
+TrialResult Runner::trial(const Faults& faults, const Knowledge& known,
+                          const std::stop_token& stop) {
+  const bool is_burst = has_action(faults, Action::burst);
+  const auto script = [&](const RunSetup& setup) {
+    return run_trial(setup, faults,
+                     [&](const Output& output, const Profile& seen) -> Result<Findings> {
+                       if (!options_.verify_command.empty()) return verify(setup, output);
+                       return compare(is_burst ? known.burst : known.normal, output,
+                                      seen.reads_uncommitted && writes_aborted_input(faults));
+                     });
+  };
+  TrialResult blank{name_of(faults), faults};
+  for (int attempt = 1;; ++attempt) {
+    const SavedRun saved = run_and_save(blank, is_burst ? inputs_.burst : inputs_.normal,
+                                        &known.profile, stop, script);
+    if (stop.stop_requested()) return blank;
+    TrialResult result = conclude(saved, known.profile);
+    if (result.status != Status::inconclusive || attempt == 2) return result;
+  }
+}
+
+TrialResult Runner::conclude(const SavedRun& saved, const Profile& fault_free) const {
+  const Run& run = saved.run;
+  TrialResult result = saved.result;
+  result.status = run.has_reached_faults ? Status::passed : Status::not_reached;
+  if (!run.findings.empty()) {
+    result.status = Status::violation;
+    result.findings = run.findings;
+    result.diagnosis = diagnose({options_, fault_free, result.faults, run.findings, run.history});
+  } else if (run.problem) {
+    result.status = Status::inconclusive;
+    result.reason = run.problem->text;
+  } else {
+    return result;
+  }
+  if (!options_.is_strict && is_kafka_hole(result.faults, options_, fault_free))
+    result.status = Status::kafka_hole;
+  result.history = run.history;
+  result.replay = replay_command(result.faults);
+  return result;
+}
+
+SavedRun Runner::run_and_save(TrialResult result, const Input& input, const Profile* known,
+                              const std::stop_token& stop,
+                              const std::function<Run(const RunSetup&)>& script) {
+  const int number = ++run_count_;
+  result.folder = options_.logs / run_folder_name(number, result.name);
+  // Also differs between checks, so that a state directory named after it starts empty.
+  const int id = (getpid() % 20'000 + 1) * 100'000 + 2 * number;
+  const int second_id = known != nullptr && known->joins_group() ? id + 1 : id;
+  const RunSetup setup{options_, watchdog_, input, known, {result.folder, {id, second_id}}, stop};
+  const auto start = std::chrono::steady_clock::now();
+  Run run;
+  try {
+    std::filesystem::create_directories(result.folder);
+    run = script(setup);
+    if (const Result<void> saved = save_run(setup, run); !saved) run.problem = saved.error();
+  } catch (const std::system_error& error) {
+    run.problem = Error{ErrorKind::io, error.what()};
+  }
+  result.duration = std::chrono::steady_clock::now() - start;
+  return {std::move(run), std::move(result)};
+}
+
+std::string Runner::replay_command(const Faults& faults) const {
+  std::vector<std::string> words = options_.replay_prefix;
+  if (!faults.empty()) words.insert(words.end(), {"--only", name_of(faults)});
+  words.emplace_back("--");
+  words.insert(words.end(), options_.command.begin(), options_.command.end());
+  for (std::string& word : words) word = shell_quoted(word);
+  return join(words, " ");
+}
+
+}  // namespace fencepost::check

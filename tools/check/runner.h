@@ -1,0 +1,47 @@
+// Turns runs into results: gives each run its folder and its judge, saves its files and explains a
+// violation. Runs may happen on several threads at once.
+#pragma once
+
+#include <atomic>
+
+#include "tools/check/result.h"
+#include "tools/check/run/trial.h"
+
+namespace fencepost::check {
+
+// What the fault-free runs have taught.
+struct Knowledge {
+  Profile profile;
+  Expectation normal;
+  Expectation burst;
+};
+
+struct SavedRun {
+  Run run;
+  TrialResult result;  // with name, faults, folder and duration
+};
+
+class Runner {
+ public:
+  // Must be constructed before any thread is started.
+  Runner(const Options& options, const Inputs& inputs) : options_(options), inputs_(inputs) {}
+
+  // Only --verify can find fault with it.
+  SavedRun fault_free(const std::string& name, const Input& input, const std::stop_token& stop);
+  // Repeats an inconclusive trial once.
+  TrialResult trial(const Faults& faults, const Knowledge& known, const std::stop_token& stop);
+  TrialResult conclude(const SavedRun& saved, const Profile& fault_free) const;
+
+ private:
+  SavedRun run_and_save(TrialResult result, const Input& input, const Profile* known,
+                        const std::stop_token& stop,
+                        const std::function<Run(const RunSetup&)>& script);
+  std::string replay_command(const Faults& faults) const;
+
+  const Options& options_;
+  const Inputs& inputs_;
+  Watchdog watchdog_;
+  std::atomic<int> run_count_ = 0;
+};
+
+}  // namespace fencepost::check

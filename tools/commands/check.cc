@@ -1,0 +1,192 @@
+#include "tools/commands/check.h"
+
+#include <unistd.h>
+
+#include <cerrno>
+
+#include "minibroker/server/wall_clock.h"
+#include "tools/check/arguments.h"
+#include "tools/check/checker.h"
+#include "tools/check/report/files.h"
+#include "tools/check/report/report.h"
+#include "tools/commands/complain.h"
+#include "tools/commands/exit_code.h"
+
+namespace fencepost::tools {
+
+namespace {
+
+constexpr int exit_check_inconclusive = 3;
+// A replay command repeats the options of this group.
+constexpr const char* check_setup_group = "Setup";
+
+struct CheckCommand {
+  check::Arguments arguments;
+  std::string logs;
+  std::string html;
+  std::string junit;
+  bool is_json = false;
+  bool is_quiet = false;
+};
+
+// One line that is rewritten on a terminal, and a line every few seconds elsewhere.
+class CheckProgress {
+ public:
+  void show(const std::string& line) {
+    const auto now = std::chrono::steady_clock::now();
+    if (now < next_at_) return;
+    next_at_ = now + milliseconds(is_terminal_ ? 200 : 5000);
+    if (is_terminal_)
+      complain("\r{}\x1b[K", line);
+    else
+      complain("{}\n", line);
+  }
+  void clear() const {
+    if (is_terminal_) complain("\r\x1b[K");
+  }
+
+ private:
+  bool is_terminal_ = isatty(STDERR_FILENO) == 1;
+  std::chrono::steady_clock::time_point next_at_;
+};
+
+Result<int> publish_check(const CheckCommand& command, const check::Options& options,
+                          const check::CheckResult& result) {
+  if (options.only_lists && result.count(check::Status::not_run) > 0) {
+    for (const check::TrialResult& it : result.trials) fmt::print("{}\n", escape_controls(it.name));
+    return exit_held;
+  }
+  fmt::print("{}", command.is_json ? json_report(result, options) : text_report(result, options));
+  const std::string page = timeline_page(result, options);
+  for (const auto& [path, text] :
+       {std::pair((options.logs / check::timeline_file_name).string(), page),
+        std::pair(command.html, page), std::pair(command.junit, junit_report(result, options))})
+    if (!path.empty())
+      if (const Result<void> saved = check::save_file(path, text); !saved) return saved.error();
+  if (result.verdict == check::Status::passed) return exit_held;
+  return result.verdict == check::Status::violation ? exit_not_held : exit_check_inconclusive;
+}
+
+Result<int> run_check_command(const CheckCommand& command) {
+  Result<check::Options> options = parse_options(command.arguments);
+  if (!options) return options.error();
+  const Result<check::Inputs> inputs = load_inputs(*options, minibroker::server::WallClock().now());
+  if (!inputs) return inputs.error();
+  const Result<std::filesystem::path> logs = check::create_log_folder(command.logs);
+  if (!logs) return logs.error();
+  options->logs = *logs;
+  for (const std::string& path : {command.html, command.junit})
+    if (!path.empty())
+      if (const Result<void> writable = check::require_writable(path); !writable)
+        return writable.error();
+  CheckProgress progress;
+  const Result<check::CheckResult> result =
+      run_check(*options, *inputs, [&](const std::string& line) {
+        if (!command.is_quiet) progress.show(line);
+      });
+  progress.clear();
+  if (!result) return result.error();
+  return publish_check(command, *options, *result);
+}
+
+std::vector<std::string> check_replay_prefix(const CLI::App& app) {
+  std::vector<std::string> words{program_invocation_name, "check"};
+  for (const CLI::Option* option : app.get_options())
+    if (option->get_group() == check_setup_group)
+      for (const std::string& value : option->results()) {
+        words.push_back(option->get_name());
+        if (option->get_expected_max() > 0) words.push_back(value);
+      }
+  return words;
+}
+
+CLI::Option* add_repeatable(CLI::App& app, const std::string& name,
+                            std::vector<std::string>& values, const std::string& help) {
+  return app.add_option(name, values, help + "; repeatable")->allow_extra_args(false);
+}
+
+void add_check_setup(CLI::App& app, check::Arguments& it) {
+  app.option_defaults()->group(check_setup_group);
+  add_repeatable(app, "--input", it.inputs,
+                 "Topic that the program reads, as NAME[:PARTITIONS][:compact]")
+      ->delimiter(',')
+      ->required();
+  add_repeatable(app, "--output", it.outputs, "Topic whose committed records are checked")
+      ->delimiter(',')
+      ->required();
+  add_repeatable(app, "--topic", it.topics, "Another topic to create")->delimiter(',');
+  CLI::Option* records = app.add_option("--records", it.options.records_file,
+                                        "File with the input as JSON lines (default: generated)");
+  app.add_option("--burst", it.options.burst_records, "Number of generated records in a burst")
+      ->check(CLI::Range(1, 1'000'000))
+      ->capture_default_str()
+      ->excludes(records);
+  CLI::Option* compare = app.add_option("--compare", it.comparison,
+                                        "auto, exact, any-order, last-value or at-least-once")
+                             ->capture_default_str();
+  app.add_option(
+         "--verify", it.options.verify_command,
+         "Shell command that reads the output as JSON lines, and exits with 0 if it is right")
+      ->excludes(compare);
+  app.add_flag("--strict", it.options.is_strict, "Fail the program for Kafka's own holes too");
+  app.add_option("--timeout", it.timeout, "Time without progress that makes a run inconclusive")
+      ->capture_default_str();
+  app.add_option("--settle", it.settle, "Time without output after which the output is complete")
+      ->capture_default_str();
+  app.add_option("--as-version", it.as_version, "Kafka release to emulate")->capture_default_str();
+  add_repeatable(app, "--feature", it.features, "Feature level, such as transaction.version=0");
+  add_repeatable(app, "-c,--config", it.configuration, "Broker setting as key=value");
+  app.add_option("--seed", it.options.seed, "Seed for the cluster and for --budget")
+      ->check(CLI::NonNegativeNumber.description(""))
+      ->capture_default_str();
+  app.add_option("-j,--jobs", it.options.jobs, "Runs at a time (default: as CPU and memory allow)")
+      ->check(CLI::Range(1, 256));
+}
+
+void add_check_selection(CLI::App& app, check::Arguments& it) {
+  app.option_defaults()->group("Trials");
+  app.add_flag("--quick", it.options.is_quick, "Run only the two dozen most telling trials");
+  add_repeatable(app, "--only", it.options.only,
+                 "Trial to run, such as kill:after:EndTxn, or a glob");
+  add_repeatable(app, "--skip", it.options.skip, "Trial to leave out, or a glob");
+  app.add_flag("--single-instance", it.options.is_single_instance,
+               "Leave out trials with two instances");
+  app.add_option("--budget", it.budget,
+                 "Additional time for seeded combinations of faults, such as 10m");
+  app.add_flag("--keep-going", it.options.keeps_going, "Do not stop at the first violation");
+  app.add_flag("--list", it.options.only_lists,
+               "Print the trials for this program, without running them");
+}
+
+}  // namespace
+
+void add_check(CLI::App& app, int& exit_code) {
+  auto command = std::make_shared<CheckCommand>();
+  CLI::App* sub = app.add_subcommand(
+      "check", "Test whether a program is exactly-once, by running it under systematic faults");
+  sub->footer(
+      "Example: fencepost check --input in --output out -- python3 relay.py\n"
+      "Exit code: 0 passed, 1 violation, 2 usage, 3 inconclusive");
+  sub->add_option(
+         "program", command->arguments.options.command,
+         "The command, after --. It gets BOOTSTRAP_SERVERS in its environment; {bootstrap}, "
+         "{instance} and {dir} in its arguments are replaced")
+      ->required();
+  add_check_setup(*sub, command->arguments);
+  add_check_selection(*sub, command->arguments);
+  sub->option_defaults()->group("Reports");
+  sub->add_flag("--json", command->is_json, "Print the result as one JSON object")
+      ->excludes("--list");
+  sub->add_option("--junit", command->junit, "Write JUnit XML to this file");
+  sub->add_option("--html", command->html, "Also write the timeline page to this file");
+  sub->add_option("--logs", command->logs, "Where to create the log folder (default: $TMPDIR)");
+  sub->add_flag("--quiet", command->is_quiet, "Show no progress");
+  sub->callback([command, sub, &exit_code] {
+    command->arguments.options.replay_prefix = check_replay_prefix(*sub);
+    const Result<int> code = run_check_command(*command);
+    if (!code) complain("fencepost check: {}\n", code.error().text);
+    exit_code = code ? *code : exit_wrong_input;
+  });
+}
+
+}  // namespace fencepost::tools
