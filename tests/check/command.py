@@ -1,0 +1,131 @@
+#!/usr/bin/env python3
+"""Tests `fencepost check` from its command line, with a few trials each. usage: command.py FENCEPOST [CASE...]"""
+
+import json
+import os
+import shlex
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from xml.etree import ElementTree
+
+HERE = Path(__file__).resolve().parent
+FENCEPOST = os.path.abspath(sys.argv[1])
+CHECK = [FENCEPOST, "check", "--input", "in", "--output", "out"]
+WORKER = [FENCEPOST, *shlex.split("worker --bootstrap {bootstrap} --group g --input in --snapshots out")]
+
+
+def run(command: list[str], code: int) -> str:
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert done.returncode == code, f"{shlex.join(command)} exited with {done.returncode}\n{done.stdout}{done.stderr}"
+    return done.stdout or done.stderr
+
+
+def check(options: str, program: list[str], code: int) -> str:
+    return run([*CHECK, *shlex.split(options), "--", *program], code)
+
+
+def relay(*arguments: str) -> list[str]:
+    prepared = subprocess.run([HERE / "prepare", "python"], stdout=subprocess.PIPE, text=True, check=False)
+    if prepared.returncode:
+        sys.exit(prepared.returncode)
+    return [prepared.stdout.strip(), str(HERE / "apps/relay.py"), *arguments]
+
+
+def wait_until(condition: Callable[[], bool]) -> None:
+    deadline = time.monotonic() + 200
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.02)
+
+
+def process_states(listing: Path) -> set[str]:
+    """The states of the listed processes that are still alive."""
+    states = set()
+    for process in listing.read_text().split():
+        try:
+            states.add(Path(f"/proc/{process}/stat").read_text().rpartition(")")[2].split()[0])
+        except OSError:
+            continue
+    return states - {"Z"}
+
+
+def case_usage() -> None:
+    for options in ["--only kil", "--budget 10", "--topic in", "--topic a:0", "--records nothing", "--compare x"]:
+        assert options.split()[0] in check(options, ["true"], 2)
+    assert "cannot write" in check("--junit no/such.xml", ["true"], 2)
+    assert "cannot run ./nothing" in check("", ["./nothing"], 2)
+
+
+def case_never_connected() -> None:
+    text = check("--junit never.xml", ["sh", "-c", 'echo "$0 $1"; exit 4', "[1,2]", "{bootstrap}"], 3)
+    assert "never connected: it exits with code 4: [1,2] 127.0.0.1:" in text, text
+    assert ElementTree.parse("never.xml").find(".//error") is not None
+
+
+def case_fence() -> None:
+    assert "the last value per key" in check("--only freeze:before:Produce --only aborted-input", WORKER, 0)
+
+
+def case_no_fence() -> None:
+    program = [*WORKER, "--fence", "none", "--commit-interval", "100ms"]
+    assert "02-two-owners" in check("--only freeze:before:Produce", program, 1)
+
+
+def case_signals() -> None:
+    for number, state in [(signal.SIGINT, "T"), (signal.SIGKILL, "S")]:
+        listing = Path(number.name)
+        listing.touch()
+        wrapper = ["sh", "-c", f'sleep 1 && "$@" & echo $$ $! >> {listing}; wait', "sh"]
+        command = [*CHECK, "--quiet", "--only", "freeze", "--", *wrapper, *WORKER]
+        with subprocess.Popen(command, stdout=subprocess.DEVNULL) as checking:
+            wait_until(lambda it=listing, wanted=state: len(it.read_text().split()) >= 4 and wanted in process_states(it))
+            time.sleep(0.3)
+            checking.send_signal(number)
+        assert checking.returncode == (3 if number == signal.SIGINT else -number)
+        wait_until(lambda it=listing: not process_states(it))
+
+
+def case_kafka_hole() -> None:
+    late = "late-duplicate:before:EndTxn+kill"
+    report = json.loads(check(f"--json --only kill:after:EndTxn --only {late}", relay(), 0))
+    assert [it["status"] for it in report["trials"]] == ["passed", "kafka_hole"], report
+
+
+def case_reports() -> None:
+    Path("records.jsonl").write_text("".join(f'{{"key": "k{n % 4}", "value": "<i>{n}"}}\n' for n in range(24)))
+    options = "--records records.jsonl --json --junit out.xml --html out.html --only aborted-input+move-leader"
+    trial = json.loads(check(options, relay("--mistake", "uncommitted"), 1))["trials"][0]
+    assert (trial["name"], trial["cause"]["id"]) == ("aborted-input", "read-uncommitted"), trial
+    assert sorted(it["record"]["value"] for it in trial["findings"]) == ["<i>3", "<i>4", "<i>5"], trial
+    assert Path(trial["logs"], "A1.log").exists()
+    assert "<i>3" in ElementTree.parse("out.xml").findtext(".//failure", "")
+    assert "&lt;i&gt;3" in Path("out.html").read_text()
+    assert run(["bash", "-c", trial["replay"]], 1).startswith("FAIL: 3 records copied from aborted input")
+
+
+def case_verify() -> None:
+    program = relay("--shape", "timestamp")
+    assert "two fault-free runs differ" in check("--only kill", program, 3)
+    options = """--only aborted-input --verify 'test $(wc -l) = $(wc -l < "$FENCEPOST_INPUT")'"""
+    text = check(options, [*program, "--mistake", "uncommitted"], 1)
+    assert "rejected by --verify" in text and "--only aborted-input" in text, text
+
+
+def main() -> None:
+    cases = {name.removeprefix("case_"): case for name, case in globals().items() if name.startswith("case_")}
+    with tempfile.TemporaryDirectory() as folder, ThreadPoolExecutor(len(cases)) as pool:
+        os.chdir(folder)
+        os.environ["TMPDIR"] = folder
+        for name, future in [(name, pool.submit(cases[name])) for name in sys.argv[2:] or cases]:
+            future.result()
+            print("ok", name, flush=True)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,90 @@
+// How `fencepost check` compares output, and what it learns from two fault-free runs.
+#include <catch2/catch.hpp>
+
+#include "protocol/base/text.h"
+#include "tools/check/judge/learning.h"
+#include "tools/check/report/markup.h"
+#include "tools/check/report/report.h"
+
+namespace fencepost::check {
+namespace {
+
+// "a=1 b=2 | c": a bar begins the next partition, and a key alone is a tombstone.
+RecordList log_of(std::string_view text) {
+  RecordList records;
+  int partition = 0;
+  for (const std::string& word : split_at(text, ' ')) {
+    const std::vector<std::string> parts = split_at(word, '=');
+    const Payload payload{parts[0], parts.size() > 1 ? Nullable(parts[1]) : std::nullopt};
+    if (word == "|")
+      ++partition;
+    else
+      records.push_back({{"out", partition}, payload, 0, std::ssize(records)});
+  }
+  return records;
+}
+
+std::string summary_of(Findings findings) {
+  return trial_summary({.name = "", .faults = {}, .findings = std::move(findings)});
+}
+
+std::string judged(Comparison comparison, std::string_view actual, bool has_read_aborted = false) {
+  return summary_of(compare_topic(log_of("a=1 b=2 a=3"), log_of(actual), comparison, has_read_aborted));
+}
+
+// The learned comparison, and what it finds in the second run.
+std::string learned(std::string_view first, std::string_view second,
+                    Comparison requested = Comparison::automatic) {
+  const Output output{{"out", log_of(second)}};
+  const Result<Lesson> lesson = learn(log_of("a=11 a=12 | b=13"), {{"out", log_of(first)}}, output, requested);
+  if (!lesson) return lesson.error().text;
+  const auto index = static_cast<std::size_t>(lesson->expectation.comparisons.at("out"));
+  return std::string(comparison_names.at(index)) + ":" + summary_of(compare(lesson->expectation, output, false));
+}
+
+TEST_CASE("exact comparison wants each record once and in order per key", "[check]") {
+  REQUIRE(judged(Comparison::exact, "b=2 a=1 a=3").empty());
+  REQUIRE(judged(Comparison::exact, "a=3 | a=1 b=2").empty());
+  REQUIRE(judged(Comparison::exact, "a=3 b=2 a=1") == "1 key out of order");
+  REQUIRE(judged(Comparison::exact, "a=1 a=1 a=3") == "1 record lost, 1 record duplicated");
+  REQUIRE(judged(Comparison::exact, "a=1 b=2 a=3 a=9") == "1 record not in the fault-free output");
+  REQUIRE(judged(Comparison::any_order, "a=3 b=2 a=1").empty());
+}
+
+TEST_CASE("at-least-once allows duplicates, but neither loss nor aborted input", "[check]") {
+  REQUIRE(judged(Comparison::at_least_once, "a=1 a=3 a=1 b=2").empty());
+  REQUIRE(judged(Comparison::at_least_once, "a=1 a=1 a=1") == "2 records lost");
+  REQUIRE(judged(Comparison::at_least_once, "a=9 a=1 b=2 a=3", true) == "1 record copied from aborted input");
+}
+
+TEST_CASE("last-value ignores intermediate values and deleted keys", "[check]") {
+  REQUIRE(judged(Comparison::last_value, "a=7 a=3 b=2 c=1 c").empty());
+  REQUIRE(judged(Comparison::last_value, "a=3 b=2 a=1") == "1 key with a wrong last value");
+  REQUIRE(judged(Comparison::last_value, "a=3") == "1 record lost");
+}
+
+TEST_CASE("the comparison is relaxed for aggregates and merged partitions", "[check]") {
+  REQUIRE(learned("a=11 b=13 a=12", "b=13 a=11 a=12") == "exact:");
+  REQUIRE(learned("x=11 x=13 x=12", "x=13 x=11 x=12") == "any-order:");
+  REQUIRE(learned("a=1 a=2 b=1", "b=1 a=2") == "last-value:");
+  REQUIRE_THAT(learned("a=1 a=2", "a=2", Comparison::exact), Catch::Contains("try --compare last-value"));
+}
+
+TEST_CASE("a relay that fails without faults is not taken for an aggregate", "[check]") {
+  REQUIRE(learned("a=11 a=12 b=13", "a=12 b=13") == "any-order:1 record lost");
+  REQUIRE(learned("a=11 a=12 b=13", "a=11 a=12 a=12 b=13") == "any-order:1 record duplicated");
+  REQUIRE(learned("a=11 a=12 b=13", "a=12 a=11 b=13") == "exact:1 key out of order");
+}
+
+TEST_CASE("output that depends on the time is no violation", "[check]") {
+  REQUIRE_THAT(learned("a=11@5 a=12@5 b=13@5", "a=11@6 a=12@6 b=13@6"),
+               Catch::StartsWith("two fault-free runs differ") && Catch::EndsWith("--verify"));
+}
+
+TEST_CASE("markup and characters that XML forbids are escaped", "[check]") {
+  REQUIRE(escape_markup("<a \"&\">\n\x1b\xff\xef\xbf\xbf") ==
+          "&lt;a &quot;&amp;&quot;&gt;\n\\x1b\\xff\\xef\\xbf\\xbf");
+}
+
+}  // namespace
+}  // namespace fencepost::check

@@ -1,0 +1,125 @@
+// The input and the trials of `fencepost check`.
+#include "tools/check/plan/plan.h"
+
+#include <catch2/catch.hpp>
+
+#include "tools/check/arguments.h"
+#include "tools/check/plan/record_lines.h"
+#include "tools/check/run/cluster_operator.h"
+#include "tools/check/run/ledger.h"
+
+namespace fencepost::check {
+namespace {
+
+using protocol::ApiKey;
+
+Options relay_options(const std::string& release = "4.4") {
+  Arguments arguments;
+  arguments.inputs = {"in:3"};
+  arguments.outputs = {"out"};
+  arguments.as_version = release;
+  return parse_options(arguments).value();
+}
+
+Profile profile_sending(const std::vector<ApiKey>& apis) {
+  Profile profile;
+  for (const ApiKey api : apis) profile.api_versions[api] = 3;
+  return profile;
+}
+
+// The committed input, with offsets and timestamps.
+std::string written(Options options, const Input& input, WaveMode mode) {
+  Gateway gateway(options.cluster, {});
+  ClusterOperator writer(gateway, options.cluster.transaction_max_timeout);
+  for (const Wave& wave : input) {
+    writer.write(wave, mode);
+    if (!wave.aborted.empty() && mode != WaveMode::plain) writer.end_transaction(mode == WaveMode::in_transaction);
+  }
+  REQUIRE(writer.failure().empty());
+  options.outputs = {"in"};
+  Ledger ledger(options);
+  ledger.update(gateway.cluster(), {});
+  REQUIRE(ledger.output_count() == committed_records(input).size());
+  return record_lines(ledger.output().at("in"));
+}
+
+TEST_CASE("a record has the same offset in all runs that are compared", "[check]") {
+  const Options options = relay_options(GENERATE("2.8", "4.4"));
+  const Inputs inputs = generate_inputs(options, 1000);
+  const std::string plain = written(options, inputs.normal, WaveMode::plain);
+  REQUIRE(written(options, inputs.normal, WaveMode::with_aborted) == plain);
+  REQUIRE(written(options, inputs.normal, WaveMode::in_transaction) == plain);
+  REQUIRE(written(options, inputs.by_partition, WaveMode::plain) == plain);
+}
+
+TEST_CASE("keys go where the Java producer sends them", "[check]") {
+  // From BuiltInPartitioner.partitionForKey of Kafka 4.4.0, for 1000 partitions.
+  std::vector<int> partitions;
+  for (const char* key : {"", "k", "k1", "k12", "k123", "customer-\xc3\xa9"})
+    partitions.push_back(partition_for_key(key, 1000));
+  REQUIRE(partitions == std::vector{681,912,97,129,498,79});
+}
+
+TEST_CASE("every planned trial and combination can be replayed by its name", "[check]") {
+  Profile profile;
+  for (const protocol::Api& api : protocol::apis()) profile.api_versions[api.key] = 12;
+  profile.written_topics = {"out", "app-store.changelog"};
+  const std::vector<Faults> plan = plan_trials(relay_options(), profile);
+  std::vector<Faults> trials = plan;
+  Random random(1);
+  for (int count = 0; count < 100; ++count) trials.push_back(draw_combination(plan, random));
+  std::set<Action> actions;
+  for (const Faults& faults : trials) {
+    REQUIRE((parse_faults(name_of(faults)).value() == faults));
+    actions.insert(faults.back().action);
+  }
+  REQUIRE(actions.size() == static_cast<std::size_t>(Action::late_duplicate) + 1);
+}
+
+TEST_CASE("the plan has only faults that fit the program and the options", "[check]") {
+  Options options = relay_options();
+  options.only = {"*:after:Produce", "*EndTxn"};
+  options.skip = {"burst*", "error=*", "move-*"};
+  options.is_single_instance = true;
+  std::set<std::string_view> names;
+  for (const Faults& it : plan_trials(options, profile_sending({ApiKey::fetch, ApiKey::produce})))
+    names.insert(name_of(it.back().action));
+  REQUIRE(names == std::set<std::string_view>{"disconnect", "kill", "restart", "timeout"});
+}
+
+TEST_CASE("a late EndTxn is excused only without KIP-890", "[check]") {
+  const Faults late = parse_faults("late-duplicate:before:EndTxn").value();
+  Profile profile = profile_sending({ApiKey::end_txn});
+  REQUIRE(is_kafka_hole(late, relay_options(), profile));
+  profile.api_versions[ApiKey::end_txn] = 5;
+  REQUIRE_FALSE(is_kafka_hole(late, relay_options(), profile));
+}
+
+TEST_CASE("malformed and impossible faults are refused", "[check]") {
+  const char* name = GENERATE("", "kil", "kill+", "kill:EndTxn", "kill:after:End", "kill:after:EndTxn@0", "timeout",
+      "kill+burst", "burst:after:Fetch", "error=ILLEGAL_GENERATION:before:Produce", "late-duplicate:after:EndTxn");
+  REQUIRE_FALSE(parse_faults(name).ok());
+}
+
+TEST_CASE("records survive the way through JSON lines", "[check]") {
+  const RecordList records = parse_record_lines("\xef\xbb\xbf"
+      R"({"key": "a", "value": {"z": 1, "b": [2]}, "headers": {"h": "1"}})" "\r\n\r\n"
+      R"({"value_base64": "/wA=", "partition": 2, "timestamp": 7})" "\r\n"
+      R"({"key": 5, "value": null})", relay_options(), 1000).value();
+  REQUIRE(records[0].payload.value == R"({"z":1,"b":[2]})");
+  REQUIRE(records[1].payload == Payload{std::nullopt, std::string("\xff\0", 2)});
+  REQUIRE(records[2].payload == Payload{"5", std::nullopt});
+  const std::string lines = record_lines(records);
+  REQUIRE(record_lines(parse_record_lines(lines, relay_options(), 0).value()) == lines);
+}
+
+TEST_CASE("a bad record is refused with its line number", "[check]") {
+  const std::string line = GENERATE(as<std::string>(), "{", "[1]", "{}", R"({"valeu": 1})",
+      R"({"value": 1, "partition": 3})", R"({"value": 1, "topic": "out"})", R"({"value_base64": "!"})",
+      R"({"value": 1, "timestamp": -1})", R"({"value": 1, "headers": 1})", R"({"value": 1e999})",
+      "{\"value\":" + std::string(5000, '[') + std::string(5000, ']') + "}");
+  REQUIRE_THAT(parse_record_lines("\n" + line, relay_options(), 0).error().text, Catch::StartsWith("line 2: "));
+}
+
+}  // namespace
+}  // namespace fencepost::check
