@@ -33,6 +33,7 @@ subdir('bench')
 subdir('interop')
 subdir('grade')
 subdir('course')
+subdir('check')
 subdir('crash')
 subdir('packages')
 

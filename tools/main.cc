@@ -11,6 +11,7 @@
 
 #include "tools/commands/api.h"
 #include "tools/commands/bench.h"
+#include "tools/commands/check.h"
 #include "tools/commands/complain.h"
 #include "tools/commands/conform.h"
 #include "tools/commands/course.h"
@@ -62,6 +63,7 @@ int main(int argc, char** argv) {
   app.require_subcommand(1);
   int exit_code = exit_held;
   app.set_version_flag("--version", FENCEPOST_VERSION);
+  add_check(app, exit_code);
   add_run(app, exit_code);
   add_labs(app, exit_code);
   add_explore(app, exit_code);

@@ -54,6 +54,8 @@ torture_parts = declare_dependency(dependencies: [fencing_example],
   link_with: static_library('torture_parts', 'torture/claims.cc', 'torture/worker_process.cc',
     dependencies: [fencing_example]))
 
+subdir('check')
+
 conform_sources = files(
   'commands/cluster_command.cc',
 )
@@ -71,6 +73,7 @@ tools_sources = []
 subdir('serve')
 tools_sources += files(
   'commands/api.cc',
+  'commands/check.cc',
   'commands/decode.cc',
   'commands/encode.cc',
   'commands/bench.cc',
@@ -109,4 +112,4 @@ tools_sources += files(
   'torture/simulated.cc',
   'commands/labs.cc',
 )
-tools_dependencies = [client, fencing_example, torture_parts, minibroker_server, conform, course, grade_batch, labs, page, real_kafka, scenario, tables, wire, dependency('fmt'), dependency('CLI11')]
+tools_dependencies = [check, client, fencing_example, torture_parts, minibroker_server, conform, course, grade_batch, labs, page, real_kafka, scenario, tables, wire, dependency('fmt'), dependency('CLI11')]
