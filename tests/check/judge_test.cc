@@ -29,17 +29,20 @@ std::string summary_of(Findings findings) {
 }
 
 std::string judged(Comparison comparison, std::string_view actual, bool has_read_aborted = false) {
-  return summary_of(compare_topic(log_of("a=1 b=2 a=3"), log_of(actual), comparison, has_read_aborted));
+  return summary_of(
+      compare_topic(log_of("a=1 b=2 a=3"), log_of(actual), comparison, has_read_aborted));
 }
 
 // The learned comparison, and what it finds in the second run.
 std::string learned(std::string_view first, std::string_view second,
                     Comparison requested = Comparison::automatic) {
   const Output output{{"out", log_of(second)}};
-  const Result<Lesson> lesson = learn(log_of("a=11 a=12 | b=13"), {{"out", log_of(first)}}, output, requested);
+  const Result<Lesson> lesson =
+      learn(log_of("a=11 a=12 | b=13"), {{"out", log_of(first)}}, output, requested);
   if (!lesson) return lesson.error().text;
   const auto index = static_cast<std::size_t>(lesson->expectation.comparisons.at("out"));
-  return std::string(comparison_names.at(index)) + ":" + summary_of(compare(lesson->expectation, output, false));
+  return std::string(comparison_names.at(index)) + ":" +
+         summary_of(compare(lesson->expectation, output, false));
 }
 
 TEST_CASE("exact comparison wants each record once and in order per key", "[check]") {
@@ -54,7 +57,8 @@ TEST_CASE("exact comparison wants each record once and in order per key", "[chec
 TEST_CASE("at-least-once allows duplicates, but neither loss nor aborted input", "[check]") {
   REQUIRE(judged(Comparison::at_least_once, "a=1 a=3 a=1 b=2").empty());
   REQUIRE(judged(Comparison::at_least_once, "a=1 a=1 a=1") == "2 records lost");
-  REQUIRE(judged(Comparison::at_least_once, "a=9 a=1 b=2 a=3", true) == "1 record copied from aborted input");
+  REQUIRE(judged(Comparison::at_least_once, "a=9 a=1 b=2 a=3", true) ==
+          "1 record copied from aborted input");
 }
 
 TEST_CASE("last-value ignores intermediate values and deleted keys", "[check]") {
@@ -67,7 +71,8 @@ TEST_CASE("the comparison is relaxed for aggregates and merged partitions", "[ch
   REQUIRE(learned("a=11 b=13 a=12", "b=13 a=11 a=12") == "exact:");
   REQUIRE(learned("x=11 x=13 x=12", "x=13 x=11 x=12") == "any-order:");
   REQUIRE(learned("a=1 a=2 b=1", "b=1 a=2") == "last-value:");
-  REQUIRE_THAT(learned("a=1 a=2", "a=2", Comparison::exact), Catch::Contains("try --compare last-value"));
+  REQUIRE_THAT(learned("a=1 a=2", "a=2", Comparison::exact),
+               Catch::Contains("try --compare last-value"));
 }
 
 TEST_CASE("a relay that fails without faults is not taken for an aggregate", "[check]") {

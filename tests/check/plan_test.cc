@@ -33,7 +33,8 @@ std::string written(Options options, const Input& input, WaveMode mode) {
   ClusterOperator writer(gateway, options.cluster.transaction_max_timeout);
   for (const Wave& wave : input) {
     writer.write(wave, mode);
-    if (!wave.aborted.empty() && mode != WaveMode::plain) writer.end_transaction(mode == WaveMode::in_transaction);
+    if (!wave.aborted.empty() && mode != WaveMode::plain)
+      writer.end_transaction(mode == WaveMode::in_transaction);
   }
   REQUIRE(writer.failure().empty());
   options.outputs = {"in"};
@@ -57,7 +58,7 @@ TEST_CASE("keys go where the Java producer sends them", "[check]") {
   std::vector<int> partitions;
   for (const char* key : {"", "k", "k1", "k12", "k123", "customer-\xc3\xa9"})
     partitions.push_back(partition_for_key(key, 1000));
-  REQUIRE(partitions == std::vector{681,912,97,129,498,79});
+  REQUIRE(partitions == std::vector{681, 912, 97, 129, 498, 79});
 }
 
 TEST_CASE("every planned trial and combination can be replayed by its name", "[check]") {
@@ -96,16 +97,24 @@ TEST_CASE("a late EndTxn is excused only without KIP-890", "[check]") {
 }
 
 TEST_CASE("malformed and impossible faults are refused", "[check]") {
-  const char* name = GENERATE("", "kil", "kill+", "kill:EndTxn", "kill:after:End", "kill:after:EndTxn@0", "timeout",
-      "kill+burst", "burst:after:Fetch", "error=ILLEGAL_GENERATION:before:Produce", "late-duplicate:after:EndTxn");
+  const char* name =
+      GENERATE("", "kil", "kill+", "kill:EndTxn", "kill:after:End", "kill:after:EndTxn@0",
+               "timeout", "kill+burst", "burst:after:Fetch",
+               "error=ILLEGAL_GENERATION:before:Produce", "late-duplicate:after:EndTxn");
   REQUIRE_FALSE(parse_faults(name).ok());
 }
 
 TEST_CASE("records survive the way through JSON lines", "[check]") {
-  const RecordList records = parse_record_lines("\xef\xbb\xbf"
-      R"({"key": "a", "value": {"z": 1, "b": [2]}, "headers": {"h": "1"}})" "\r\n\r\n"
-      R"({"value_base64": "/wA=", "partition": 2, "timestamp": 7})" "\r\n"
-      R"({"key": 5, "value": null})", relay_options(), 1000).value();
+  const RecordList records =
+      parse_record_lines(
+          "\xef\xbb\xbf"
+          R"({"key": "a", "value": {"z": 1, "b": [2]}, "headers": {"h": "1"}})"
+          "\r\n\r\n"
+          R"({"value_base64": "/wA=", "partition": 2, "timestamp": 7})"
+          "\r\n"
+          R"({"key": 5, "value": null})",
+          relay_options(), 1000)
+          .value();
   REQUIRE(records[0].payload.value == R"({"z":1,"b":[2]})");
   REQUIRE(records[1].payload == Payload{std::nullopt, std::string("\xff\0", 2)});
   REQUIRE(records[2].payload == Payload{"5", std::nullopt});
@@ -114,11 +123,13 @@ TEST_CASE("records survive the way through JSON lines", "[check]") {
 }
 
 TEST_CASE("a bad record is refused with its line number", "[check]") {
-  const std::string line = GENERATE(as<std::string>(), "{", "[1]", "{}", R"({"valeu": 1})",
-      R"({"value": 1, "partition": 3})", R"({"value": 1, "topic": "out"})", R"({"value_base64": "!"})",
+  const std::string line = GENERATE(
+      as<std::string>(), "{", "[1]", "{}", R"({"valeu": 1})", R"({"value": 1, "partition": 3})",
+      R"({"value": 1, "topic": "out"})", R"({"value_base64": "!"})",
       R"({"value": 1, "timestamp": -1})", R"({"value": 1, "headers": 1})", R"({"value": 1e999})",
       "{\"value\":" + std::string(5000, '[') + std::string(5000, ']') + "}");
-  REQUIRE_THAT(parse_record_lines("\n" + line, relay_options(), 0).error().text, Catch::StartsWith("line 2: "));
+  REQUIRE_THAT(parse_record_lines("\n" + line, relay_options(), 0).error().text,
+               Catch::StartsWith("line 2: "));
 }
 
 }  // namespace

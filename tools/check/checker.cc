@@ -14,6 +14,7 @@ namespace fencepost::check {
 namespace {
 
 constexpr std::size_t inconclusive_trials_max = 3;
+constexpr Duration start_delay_max = milliseconds(700);
 
 // Raises the soft limit, and returns it.
 double raise_open_file_limit() {
@@ -24,11 +25,11 @@ double raise_open_file_limit() {
   return static_cast<double>(limit.rlim_cur);
 }
 
-// A trial starts the program about twice, and may run two instances at once.
+// A trial may run two instances at once.
 std::size_t affordable_jobs(const Profile& profile) {
   constexpr double cluster_cores = 0.01;
   constexpr double files_per_trial = 80;
-  const double by_cpu = available_cores() / (1.3 * profile.busy_cores + cluster_cores);
+  const double by_cpu = available_cores() / (profile.busy_cores + cluster_cores);
   const double by_memory = static_cast<double>(available_memory_bytes()) /
                            static_cast<double>(3 * profile.memory_bytes + (32 << 20));
   const double by_files = raise_open_file_limit() / files_per_trial;
@@ -60,6 +61,7 @@ class Checker {
       run_plan();
       run_combinations(plan);
       shrink();
+      note_forced_restarts();
     }
     decide();
     return std::move(result_);
@@ -169,7 +171,11 @@ class Checker {
               if (size_of(result_.trials[other]) >= size_of(trial)) source.request_stop();
           };
         });
-    wait_for_fewer_than(jobs_);
+    // Starved programs miss their own timeouts, which blurs the faults. So starts are spread out.
+    const Duration latest = elapsed() + start_delay_max;
+    do {
+      wait_for_fewer_than(jobs_);
+    } while (elapsed() < latest && is_machine_overloaded());
   }
 
   // Does nothing if these faults have been tried.
@@ -219,6 +225,17 @@ class Checker {
         try_once(rest);
       }
     }
+  }
+
+  void note_forced_restarts() {
+    std::map<std::string, std::set<std::string>> trials;
+    for (const TrialResult& it : result_.trials)
+      if (it.status == Status::passed)
+        for (const std::string& reason : it.restart_reasons) trials[reason].insert(it.name);
+    for (const auto& [reason, names] : trials)
+      result_.notes.push_back(
+          fmt::format("the program needed a restart, because {}, in {}{}", reason, *names.begin(),
+                      names.size() > 1 ? fmt::format(" and {} more", names.size() - 1) : ""));
   }
 
   void decide() {

@@ -14,6 +14,7 @@ struct TrialResult {
   std::string reason = {};  // if inconclusive
   Duration duration{};
   std::filesystem::path folder = {};
+  std::vector<std::string> restart_reasons = {};
   // For a violation, a hole or an inconclusive trial.
   Findings findings = {};
   Diagnosis diagnosis = {};

@@ -60,13 +60,16 @@ TrialResult Runner::trial(const Faults& faults, const Knowledge& known,
                                         &known.profile, stop, script);
     if (stop.stop_requested()) return blank;
     TrialResult result = conclude(saved, known.profile);
-    if (result.status != Status::inconclusive || attempt == 2) return result;
+    const bool is_open =
+        result.status == Status::inconclusive || result.status == Status::not_reached;
+    if (!is_open || attempt == 2) return result;
   }
 }
 
 TrialResult Runner::conclude(const SavedRun& saved, const Profile& fault_free) const {
   const Run& run = saved.run;
   TrialResult result = saved.result;
+  result.restart_reasons = run.restart_reasons;
   result.status = run.has_reached_faults ? Status::passed : Status::not_reached;
   if (!run.findings.empty()) {
     result.status = Status::violation;

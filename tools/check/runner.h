@@ -28,7 +28,7 @@ class Runner {
 
   // Only --verify can find fault with it.
   SavedRun fault_free(const std::string& name, const Input& input, const std::stop_token& stop);
-  // Repeats an inconclusive trial once.
+  // Repeats the trial once if it is inconclusive or misses its fault.
   TrialResult trial(const Faults& faults, const Knowledge& known, const std::stop_token& stop);
   TrialResult conclude(const SavedRun& saved, const Profile& fault_free) const;
 

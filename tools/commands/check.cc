@@ -168,9 +168,15 @@ void add_check(CLI::App& app, int& exit_code) {
       "Example: fencepost check --input in --output out -- python3 relay.py\n"
       "Exit code: 0 passed, 1 violation, 2 usage, 3 inconclusive");
   // With extra arguments allowed instead, CLI11 would split an argument such as "[1,2]".
-sub->add_option("program", command->arguments.options.command,
+  sub->add_option(
+         "program", command->arguments.options.command,
          "The command, after --. It gets BOOTSTRAP_SERVERS in its environment; {bootstrap}, "
-         "{instance} and {dir} in its arguments are replaced")->expected(CLI::detail::expected_max_vector_size, -1)->allow_extra_args(false)->take_all()->option_text("...")->required();
+         "{instance} and {dir} in its arguments are replaced")
+      ->expected(CLI::detail::expected_max_vector_size, -1)
+      ->allow_extra_args(false)
+      ->take_all()
+      ->option_text("...")
+      ->required();
   add_check_setup(*sub, command->arguments);
   add_check_selection(*sub, command->arguments);
   sub->option_defaults()->group("Reports");

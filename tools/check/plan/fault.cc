@@ -179,7 +179,6 @@ std::string describe(const Faults& faults) {
       if (!point->topic.empty()) text += " for " + point->topic;
       text += " takes effect";
     }
-    if (action == Action::freeze) text += ", until a successor has taken over";
   }
   return parts.empty() ? "none" : join(parts, "; then ");
 }

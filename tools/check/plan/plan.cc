@@ -8,10 +8,22 @@ using protocol::ApiKey;
 
 namespace {
 
+bool changes_group(Action action) {
+  return action == Action::join || action == Action::leave || action == Action::expire_session;
+}
+
 bool is_in_transaction(const Point& point) {
   if (point.api == ApiKey::add_partitions_to_txn) return point.phase == Phase::after;
   if (point.api == ApiKey::end_txn) return point.phase == Phase::before;
   return point.api != ApiKey::fetch && point.api != ApiKey::offset_commit;
+}
+
+// Whether the fault has the same result just after the request takes effect as just before.
+bool commutes(Action action, ApiKey api) {
+  if (api == ApiKey::fetch) return false;  // "after" waits for a response with records
+  const bool ignores_group = api == ApiKey::produce || api == ApiKey::add_partitions_to_txn ||
+                             api == ApiKey::add_offsets_to_txn;
+  return action == Action::restart || (changes_group(action) && ignores_group);
 }
 
 class Planner {
@@ -81,7 +93,7 @@ class Planner {
     if (is_data_request(api)) {
       for (const Action action :
            {restart, kill, disconnect, expire_session, join, leave, freeze, timeout})
-        add({{action, point}});
+        if (point.phase == Phase::after || !commutes(action, api)) add({{action, point}});
       if (is_in_transaction(point)) add({{expire_transaction, point}});
       if (api != ApiKey::fetch) add({{move_coordinator, point}});
       if (api == ApiKey::fetch || api == ApiKey::produce || api == ApiKey::end_txn)
@@ -91,11 +103,14 @@ class Planner {
         add({{action, point}});
     } else if (api == ApiKey::init_producer_id || api == ApiKey::join_group ||
                api == ApiKey::sync_group || api == ApiKey::offset_fetch) {
-      // These matter on a second start, when there are offsets and state to recover.
-      const bool is_before = point.phase == Phase::before;
-      for (const Action action : {kill, disconnect, is_before ? move_coordinator : freeze})
-        add({{restart}, {action, point}});
-      if (api == ApiKey::offset_fetch && !is_before) add({{restart}, {timeout, point}});
+      add({{disconnect, point}});
+      if (point.phase == Phase::before) {
+        for (const Action action : {kill, move_coordinator}) add({{action, point}});
+      } else {
+        // A second start has offsets and state to recover.
+        for (const Action action : {kill, freeze}) add({{restart}, {action, point}});
+        if (api == ApiKey::offset_fetch) add({{restart}, {timeout, point}});
+      }
     } else if (api == ApiKey::leave_group) {
       add({{restart}, {kill, point}});
     } else {
@@ -115,9 +130,7 @@ class Planner {
     if (fault.point && !profile_.sends(fault.point->api)) return false;
     if (needs_second_instance(fault.action) && options_.is_single_instance) return false;
     if (fault.action == Action::expire_transaction) return profile_.sends(ApiKey::end_txn);
-    const bool needs_group = fault.action == Action::join || fault.action == Action::leave ||
-                             fault.action == Action::expire_session;
-    return !needs_group || profile_.joins_group();
+    return !changes_group(fault.action) || profile_.joins_group();
   }
 
   // A name can contain a topic that the program made up, and then need not parse.

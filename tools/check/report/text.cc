@@ -107,6 +107,12 @@ std::vector<std::string> trial_names(const CheckResult& result, Status status,
   return at_most(shown_trials, names);
 }
 
+std::string follow_up_text(const TrialResult& trial) {
+  const std::string& lab = trial.diagnosis.lab;
+  return (lab.empty() ? "" : labelled("Lab", {"fencepost run " + lab})) +
+         labelled("Replay", {trial.replay}) + labelled("Logs", {trial.folder.string()});
+}
+
 std::string tried_text(const CheckResult& result) {
   std::map<Action, int> counts;
   std::set<std::string_view> requests;
@@ -146,11 +152,10 @@ std::string trial_details(const TrialResult& trial) {
   for (const auto& [harm, lines] : finding_lines(trial.findings))
     text += labelled(harm_words(harm).label, at_most(shown_findings, lines));
   std::vector<std::string> requests;
+  requests.reserve(trial.diagnosis.evidence.size());
   for (const SharedEntry& entry : trial.diagnosis.evidence) requests.push_back(entry_line(*entry));
   text += labelled("Requests", requests) + labelled("Likely cause", wrapped(trial.diagnosis.text));
-  if (!trial.diagnosis.lab.empty())
-    text += labelled("Lab", {"fencepost run " + trial.diagnosis.lab});
-  return text + labelled("Replay", {trial.replay}) + labelled("Logs", {trial.folder.string()});
+  return text + follow_up_text(trial);
 }
 
 std::string verdict_line(const CheckResult& result) {
@@ -192,7 +197,8 @@ std::string text_report(const CheckResult& result, const Options& options) {
           coverage_text(result) + labelled("Timeline", {options.logs / timeline_file_name});
   if (const TrialResult* hole = result.first(Status::kafka_hole))
     text += fmt::format("\nA hole in Kafka, which fails the program only with --strict: {}\n{}",
-                        trial_summary(*hole), trial_details(*hole));
+                        trial_summary(*hole),
+                        labelled("Cause", wrapped(hole->diagnosis.text)) + follow_up_text(*hole));
   return text + fmt::format("\nRan {} of {} in {:.0f} s.\n",
                             result.trials.size() - result.count(Status::not_run),
                             counted(result.trials.size(), "trial"), to_seconds(result.duration));

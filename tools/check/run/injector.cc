@@ -11,8 +11,9 @@ using protocol::ApiKey;
 
 namespace {
 
-// Just above the defaults of the Java client: 3 s between heartbeats, 30 s for a request.
+// Just above the defaults of the Java client for heartbeats, automatic commits and requests.
 constexpr Duration heartbeat_wait = 3500ms;
+constexpr Duration auto_commit_wait = 5500ms;
 constexpr Duration stall_max = 33s;
 // Retries are stalled too, so that the timeout also reaches the application.
 constexpr Duration stall_min = 11s;
@@ -97,7 +98,17 @@ class Injector {
     return held_ != nullptr;
   }
 
+  // A program that commits offsets without waiting for its output gets the time to do so.
+  void let_offsets_overtake() {
+    if (!held_ || !held_->is(ApiKey::produce) || point_.phase != Phase::before ||
+        !bed_.setup().known->sends(ApiKey::offset_commit))
+      return;
+    bed_.wait_at_most(auto_commit_wait,
+                      [this] { return held_->is_closed || bed_.ledger().are_offsets_complete(); });
+  }
+
   bool act() {
+    if (fault_.action == Action::kill) let_offsets_overtake();
     bed_.note(EntryKind::fault, changes_input(fault_.action) ? "" : supervisor_.process(Slot::a),
               describe({fault_}));
     switch (fault_.action) {
@@ -216,7 +227,8 @@ class Injector {
     bed_.feed_spare_wave();
     const bool has_successor =
         bed_.wait_until([this] { return bed_.view(Slot::b).is_reading && bed_.is_settled(); });
-    bed_.note(EntryKind::fault, supervisor_.process(Slot::a), "thaws");
+    bed_.note(EntryKind::fault, supervisor_.process(Slot::a),
+              has_successor ? "thaws, now that a successor has taken over" : "thaws");
     held_.reset();
     supervisor_.set_frozen(Slot::a, false);
     bed_.wait_at_most(bed_.setup().known->joins_group() ? rebalance_wait : 1s + bed_.latency(),
@@ -227,7 +239,6 @@ class Injector {
   void stop_second_instance() {
     supervisor_.stop(Slot::b);
     bed_.wait_at_most(Duration::max(), [this] { return supervisor_.process(Slot::b).empty(); });
-    supervisor_.reset_exit_count();
   }
 
   void slow_down() {

@@ -40,8 +40,10 @@ void Observer::on_outcome(const Entry& entry) {
     ++process.writes;
   if (entry.request.is_commit == false) ++process.aborts;
   if (!entry.response) return;
-  if (entry.is(ApiKey::offset_fetch))
+  if (entry.is(ApiKey::offset_fetch)) {
     process.is_blocked = entry.response->error == protocol::ErrorCode::unstable_offset_commit;
+    process.lacks_offsets = entry.response->error == protocol::ErrorCode::not_coordinator;
+  }
   note_membership(entry, *entry.response);
   if (!entry.succeeded()) return;
   if (entry.is(ApiKey::init_producer_id)) owners_[entry.request.transactional_id] = entry.process;

@@ -18,6 +18,7 @@ struct ProcessView {
   bool is_reading = false;  // it has asked for offsets or records
   bool is_blocked = false;  // its last OffsetFetch met offsets of an open transaction
   bool has_left = false;
+  bool lacks_offsets = false;  // its last OffsetFetch reached a former coordinator
 };
 
 class Observer {

@@ -52,6 +52,12 @@ double available_cores() {
   return quota.size() == 2 ? std::min(cores, quota[0] / quota[1]) : cores;
 }
 
+bool is_machine_overloaded() {
+  const auto load =
+      leading_numbers<double>("/proc/loadavg");  // three averages, then the current count
+  return load.size() > 3 && load[3] > 4 * static_cast<double>(sysconf(_SC_NPROCESSORS_ONLN));
+}
+
 std::int64_t available_memory_bytes() {
   std::int64_t bytes = sysconf(_SC_PHYS_PAGES) * getpagesize();
   std::ifstream file("/proc/meminfo");

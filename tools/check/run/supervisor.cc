@@ -48,6 +48,7 @@ Supervisor::~Supervisor() {
 
 void Supervisor::stop(Slot slot) {
   at(slot).is_wanted = false;
+  reset_exit_count();
   terminate(slot);
 }
 

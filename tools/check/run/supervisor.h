@@ -40,6 +40,7 @@ class Supervisor {
   Duration now() const { return now_; }
   // The name of the slot's process; empty if it has none.
   const std::string& process(Slot slot) const { return at(slot).name; }
+  bool is_wanted(Slot slot) const { return at(slot).is_wanted; }
   bool is_frozen(Slot slot) const { return at(slot).is_frozen; }
   // Whether the process exists and is not frozen.
   bool is_active(const std::string& process) const;

@@ -10,6 +10,7 @@ using protocol::ApiKey;
 namespace {
 
 constexpr int exits_in_a_row_max = 8;
+constexpr std::size_t forced_restarts_max = 3;
 
 // Idle polling and lookups, which would bury the rest of the history.
 bool is_routine(const Entry& entry) {
@@ -135,9 +136,9 @@ bool Testbed::wait_until(const Condition& condition) {
   for (; !failure_; step()) {
     if (condition()) return true;
     // Two instances with one transactional id can fence each other for ever.
-    if (supervisor_.exit_count() >= 3 && !supervisor_.process(Slot::b).empty()) break;
-    if (has_stalled_ || stalled_for() >= setup_.options.timeout) {
-      has_stalled_ = supervisor_.process(Slot::b).empty();
+    if (supervisor_.exit_count() >= 3 && supervisor_.is_wanted(Slot::b)) break;
+    if (has_stalled_ || stalled_for() >= timeout()) {
+      has_stalled_ = !supervisor_.is_wanted(Slot::b);
       break;
     }
     // The program may have abandoned a producer, and now be waiting for its transaction timeout.
@@ -179,8 +180,9 @@ bool Testbed::has_open_transaction() const {
                              [&](const auto& it) { return supervisor_.is_active(it.second); });
 }
 
-void Testbed::restart_stalled_program() {
-  note(EntryKind::fault, supervisor_.process(Slot::a), "has stopped working, and is restarted");
+void Testbed::restart_stalled_program(const std::string& reason) {
+  restart_reasons_.push_back(reason);
+  note(EntryKind::fault, supervisor_.process(Slot::a), "is restarted, because " + reason);
   supervisor_.terminate(Slot::a);
   has_stalled_ = false;
 }
@@ -233,31 +235,34 @@ void Testbed::expire_leftovers() {
     expire_transactions([&](const std::string& it) { return !supervisor_.is_active(it); });
 }
 
-// After a fatal error, some frameworks close their consumer and leave the process running.
+// After a fatal error, some frameworks close their consumer and leave the process running. And
+// librdkafka does not repeat an OffsetFetch that fails with NOT_COORDINATOR.
 void Testbed::restart_if_shut_down() {
-  if (setup_.known == nullptr || stalled_for() < 10s || supervisor_.is_changing()) return;
+  if (setup_.known == nullptr || supervisor_.is_changing() || supervisor_.is_frozen(Slot::a))
+    return;
   const ProcessView& seen = view(Slot::a);
-  if (seen.has_connected && (seen.has_left || !gateway_.has_connections(Slot::a)) &&
-      !supervisor_.is_frozen(Slot::a)) {
-    note(EntryKind::lifecycle, supervisor_.process(Slot::a), "has closed its consumer");
-    supervisor_.terminate(Slot::a);
-  }
+  const bool has_closed =
+      seen.has_left || (seen.has_connected && !gateway_.has_connections(Slot::a));
+  if (restart_reasons_.size() >= forced_restarts_max) return;
+  if (seen.lacks_offsets && quiet_for() >= 3s)
+    restart_stalled_program("its client did not retry OffsetFetch after NOT_COORDINATOR");
+  else if (has_closed && quiet_for() >= 10s)
+    restart_stalled_program("it had closed its consumer");
 }
 
 void Testbed::look_for_failure() {
   const bool has_connected = !observer_.profile().api_versions.empty();
-  const Duration timeout = setup_.options.timeout;
   std::string reason = operator_.failure();
   if (setup_.stop.stop_requested())
     reason = "interrupted";
   else if (!has_connected && supervisor_.exit_count() >= 3)
     reason = "the program never connected: it " + supervisor_.last_exit();
-  else if (!has_connected && supervisor_.now() >= timeout / 2)
+  else if (!has_connected && supervisor_.now() >= timeout() / 2)
     reason =
         "the program never connected; it must use BOOTSTRAP_SERVERS or {bootstrap}, without TLS";
-  else if (supervisor_.exit_count() >= exits_in_a_row_max)
+  else if (supervisor_.exit_count() >= exits_in_a_row_max && !supervisor_.is_wanted(Slot::b))
     reason = "the program never caught up: again and again it " + supervisor_.last_exit();
-  else if (supervisor_.now() - consumed_at_ > 3 * timeout ||
+  else if (supervisor_.now() - consumed_at_ > 4 * timeout() ||
            ledger_.output_count() > 100'000 + 100 * input_count_)
     reason = "the program never caught up: it keeps writing output without new input";
   if (!reason.empty() && !failure_) failure_ = Error{ErrorKind::stalled, reason};

@@ -65,8 +65,13 @@ class Testbed {
   // The same, but rereading, aborting and rebalancing also end the quiet.
   Duration quiet_for() const { return supervisor_.now() - std::max(progress_at_, active_at_); }
   Duration latency() const { return setup_.known != nullptr ? setup_.known->latency : latency_; }
+  // --timeout, or more for a program that is slow even without faults.
+  Duration timeout() const {
+    return std::max(setup_.options.timeout, 4 * (latency() + setup_.options.settle));
+  }
   // Restarts instance A and the timeout.
-  void restart_stalled_program();
+  void restart_stalled_program(const std::string& reason);
+  const std::vector<std::string>& restart_reasons() const { return restart_reasons_; }
 
   // Why the run cannot go on.
   const std::optional<Error>& failure() const { return failure_; }
@@ -90,6 +95,7 @@ class Testbed {
   Instant started_at_;
   Instant refreshed_at_;
   std::optional<Error> failure_;
+  std::vector<std::string> restart_reasons_;
 
   std::size_t next_wave_ = 0;
   std::size_t input_count_ = 0;

@@ -22,8 +22,8 @@ Error stall_reason(Testbed& bed) {
       detail =
           "it never read topic " + topic.name + (read.empty() ? "" : ", only " + join(read, ", "));
   return {ErrorKind::stalled,
-          fmt::format("the program never caught up: no progress for {:g} s (--timeout), and {}",
-                      to_seconds(options.timeout), detail)};
+          fmt::format("the program never caught up: no progress for {:.0f} s (--timeout), and {}",
+                      to_seconds(bed.timeout()), detail)};
 }
 
 // Output that is written at shutdown counts too.
@@ -34,6 +34,7 @@ Run shut_down(Testbed& bed, std::optional<Error> problem) {
   run.output = bed.ledger().output();
   run.history = bed.history();
   run.profile = bed.profile();
+  run.restart_reasons = bed.restart_reasons();
   run.problem = bed.failure() ? bed.failure() : std::move(problem);
   return run;
 }
@@ -68,7 +69,7 @@ class Conclusion {
     });
     if (!is_final && !bed_.failure()) {
       problem = stall_reason(bed_);
-      bed_.restart_stalled_program();
+      bed_.restart_stalled_program("it had stopped making progress");
       is_final = bed_.wait_until([this] { return is_output_final(); }) || is_idle_without_offsets();
       if (is_final) problem->text += "; it went on only after a restart";
       if (is_final && may_have_stopped) problem.reset();
@@ -98,7 +99,7 @@ class Conclusion {
     if (findings().empty())
       return is_committed || bed_.quiet_for() >= options_.settle + bed_.latency();
     if (is_committed)
-      return bed_.quiet_for() >= 2 * options_.settle + 3 * bed_.latency() ||
+      return bed_.quiet_for() >= 2 * (options_.settle + bed_.latency()) ||
              std::ranges::all_of(findings(), is_irreparable);
     return std::ranges::all_of(findings(), is_irreparable);
   }
@@ -106,7 +107,7 @@ class Conclusion {
   // Offsets say nothing about a program that does not commit all of them even without faults.
   bool is_idle_without_offsets() {
     return !bed_.setup().known->commits_all_offsets && bed_.is_settled() &&
-           bed_.quiet_for() >= options_.timeout / 2;
+           bed_.quiet_for() >= bed_.timeout() / 2;
   }
 
   Testbed& bed_;
@@ -131,7 +132,7 @@ Run run_fault_free(const RunSetup& setup) {
     const Duration quiet = bed.ledger().are_offsets_complete()
                                ? std::max(settle, bed.latency() * 5 / 4)
                                : 3 * settle + 2 * bed.latency();
-    return bed.quiet_for() >= std::min(quiet, setup.options.timeout * 9 / 10) && bed.is_settled();
+    return bed.quiet_for() >= quiet && bed.is_settled();
   });
   return shut_down(bed, is_done ? std::nullopt : std::optional(stall_reason(bed)));
 }

@@ -11,6 +11,7 @@ struct Run {
   Findings findings;
   History history;
   Profile profile;
+  std::vector<std::string> restart_reasons;  // why a running program had to be restarted
   bool has_reached_faults = true;
   // Why the run proves nothing, unless it has findings. Kind invalid_argument: a usage error.
   std::optional<Error> problem;
