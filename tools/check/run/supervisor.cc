@@ -14,7 +14,7 @@ namespace {
 constexpr Duration shutdown_grace = 10s;
 constexpr Duration restart_backoff = 200ms;  // per exit in a row
 constexpr Duration usage_interval = 1s;
-constexpr double clock_rate_min = 0.2;
+constexpr double clock_rate_min = 0.05;
 
 void substitute(std::string& text, std::string_view placeholder, const std::string& value) {
   for (std::size_t at = 0; (at = text.find(placeholder, at)) != std::string::npos;
@@ -162,15 +162,18 @@ void Supervisor::advance_clock() {
   now_ += std::chrono::duration_cast<Duration>(passed * clock_rate_);
   if (real_now - sampled_at_ < usage_interval) return;
   Duration waiting{};
+  Duration running{};
   for (Instance& instance : instances_) {
     if (!instance.process) continue;
     const Usage usage = instance.process->take_usage();
     waiting = std::max(waiting, usage.times.waiting);
+    running = std::max(running, usage.times.running);
     usage_.times.running += usage.times.running;
     usage_.memory_bytes = std::max(usage_.memory_bytes, usage.memory_bytes);
   }
   const Duration interval = real_now - std::exchange(sampled_at_, real_now);
-  clock_rate_ = std::max(1 - to_seconds(waiting) / to_seconds(interval), clock_rate_min);
+  clock_rate_ = std::clamp(to_seconds(std::max(interval - waiting, running)) / to_seconds(interval),
+                           clock_rate_min, 1.0);
 }
 
 }  // namespace fencepost::check
