@@ -29,7 +29,7 @@ CAUSES = {
     "offsets-after": "offsets-outside-transaction",
     "two-transactions": "output-without-offsets",
     "off-by-one": "offset-off-by-one",
-    "one-partition": "offsets-incomplete",
+    "one-partition": "offsets-incomplete or reprocessed",
     "position": "offsets-ahead-of-output",
     "no-rewind": "no-rewind",
     "no-generation": "no-generation",
@@ -81,13 +81,14 @@ def holds(name: str, case: Case, options: list[str]) -> bool:
     report = json.loads(subprocess.run(command, stdout=subprocess.PIPE, check=False).stdout)
     failed = [it for it in report["trials"] if it["status"] == "violation"]
     outcome: str = failed[0]["cause"]["id"] if failed else report["verdict"]
-    print("ok  " if outcome == case.expected else "FAIL", f"{name}: {outcome} in {report['duration_ms'] // 1000} s")
+    is_expected = outcome in case.expected.split(" or ")
+    print("ok  " if is_expected else "FAIL", f"{name}: {outcome} in {report['duration_ms'] // 1000} s")
     print(f"     {report['summary']}", *[f"({it['name']})" for it in failed[:1]], flush=True)
-    if outcome == case.expected:
+    if is_expected:
         shutil.rmtree(report["logs"])
     else:
         print(f"     expected {case.expected}; see {report['logs']}", flush=True)
-    return outcome == case.expected
+    return is_expected
 
 
 def main() -> None:

@@ -147,6 +147,9 @@ Run run_trial(const RunSetup& setup, const Faults& faults, const Judge& judge) {
   if (!strikes_at_startup(faults.front())) bed.settle();
   bool has_reached_faults = true;
   for (const Fault& fault : faults) has_reached_faults &= inject(bed, fault);
+  // A client may raise an ignored error on the next send, so the program gets to commit first.
+  if (faults.back().action == Action::error)
+    bed.wait_at_most(1s + bed.latency(), [&] { return bed.ledger().are_offsets_complete(); });
   // Input during the recovery, and more after it: a later commit is what makes a loss final.
   if (!needs_second_instance(faults.back().action)) {
     bed.feed_spare_wave();
