@@ -22,8 +22,8 @@ class GroupAdmin {
   void finish(const PendingWrite&, GroupsDeleted&, const LogWriteOutcome&, Instant now);
 
  private:
-  protocol::DescribeGroupsResponse::DescribedGroup describe(const std::string& group_id,
-                                                            int api_version) const;
+  [[nodiscard]] protocol::DescribeGroupsResponse::DescribedGroup describe(
+      const std::string& group_id, int api_version) const;
   void answer_deletion(std::uint64_t deletion_id);
 
   GroupStore& store_;

@@ -26,24 +26,24 @@ inline bool is_due(const std::optional<Instant>& deadline, Instant now) {
 }
 
 struct GroupStore {
-  protocol::ErrorCode availability(const std::string& group_id) const;
-  std::int32_t partition_of(const std::string& group_id) const;
+  [[nodiscard]] protocol::ErrorCode availability(const std::string& group_id) const;
+  [[nodiscard]] std::int32_t partition_of(const std::string& group_id) const;
   // Null: there is no such group, or no longer.
   Group* find_group(const std::string& group_id);
-  const Group* find_group(const std::string& group_id) const;
+  [[nodiscard]] const Group* find_group(const std::string& group_id) const;
   // The same for readers of offsets: to them a group is there until its tombstones are replicated.
   Group* find_readable_group(const std::string& group_id);
-  const Group* find_readable_group(const std::string& group_id) const;
+  [[nodiscard]] const Group* find_readable_group(const std::string& group_id) const;
   // The group, created as a simple one if it is unknown. Its partition must be loaded.
   Group& get_or_create_group(const std::string& group_id, Instant now);
   // For a commit that was valid, but had no offset left to write.
   void note_rejected_commit(const std::string& group_id, Instant now);
   // Nothing else refers to the group: no member, no offset, no write on its way.
-  bool is_unused(const Group& group) const;
+  [[nodiscard]] bool is_unused(const Group& group) const;
   void forget_if_unused(const std::string& group_id);
-  bool has_write_in_flight(const std::string& group_id) const;
+  [[nodiscard]] bool has_write_in_flight(const std::string& group_id) const;
   // The partitions with an offset on its way into the log.
-  std::set<TopicPartition> partitions_in_flight(const std::string& group_id) const;
+  [[nodiscard]] std::set<TopicPartition> partitions_in_flight(const std::string& group_id) const;
   template <class Response>
   void reply(const RequestContext& request, const Response& response) {
     replies.push_back(make_reply(request, response));
@@ -56,7 +56,7 @@ struct GroupStore {
   }
   // Starts a write into the log; what its outcome means is in `pending`.
   void write(PendingWrite pending, std::vector<protocol::NewRecord> records, Instant now);
-  GroupSnapshot snapshot(const std::string& group_id) const;
+  [[nodiscard]] GroupSnapshot snapshot(const std::string& group_id) const;
   // From now on only readers of its offsets find the group. Adds its own tombstones.
   GroupSnapshot delete_group(Group&, std::vector<protocol::NewRecord>& tombstones, Instant now);
   // The tombstones are replicated, or could not be written.

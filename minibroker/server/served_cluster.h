@@ -24,10 +24,12 @@ class ServedCluster final : public ControlledCluster {
   void advertise(Listener listener);
 
   Cluster& cluster() override { return cluster_; }
-  Instant now() const override { return has_manual_clock() ? manual_now_ : clock_.now(); }
-  bool has_manual_clock() const override { return settings_.has_manual_clock; }
+  [[nodiscard]] Instant now() const override {
+    return has_manual_clock() ? manual_now_ : clock_.now();
+  }
+  [[nodiscard]] bool has_manual_clock() const override { return settings_.has_manual_clock; }
   void advance(Duration duration) override { manual_now_ += duration; }
-  const std::vector<Listener>& listeners() const override { return listeners_; }
+  [[nodiscard]] const std::vector<Listener>& listeners() const override { return listeners_; }
   TimelineSource* timeline() override { return settings_.timeline.get(); }
   void start_history() override;
   Result<void> clear_data() override;

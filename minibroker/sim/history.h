@@ -70,17 +70,17 @@ class History {
   explicit History(std::size_t bytes_max, std::int64_t last_id = 0)
       : bytes_max_(bytes_max), start_id_(last_id), last_id_(last_id) {}
 
-  std::size_t bytes_max() const { return bytes_max_; }
-  const std::deque<HistoryEntry>& entries() const { return entries_; }
+  [[nodiscard]] std::size_t bytes_max() const { return bytes_max_; }
+  [[nodiscard]] const std::deque<HistoryEntry>& entries() const { return entries_; }
   // The first entry with an id above `cursor`, or entries().end().
-  std::deque<HistoryEntry>::const_iterator after(std::int64_t cursor) const;
+  [[nodiscard]] std::deque<HistoryEntry>::const_iterator after(std::int64_t cursor) const;
   // How many entries with an id above `cursor` were evicted.
-  std::int64_t missed_after(std::int64_t cursor) const;
-  std::int64_t last_id() const { return last_id_; }
+  [[nodiscard]] std::int64_t missed_after(std::int64_t cursor) const;
+  [[nodiscard]] std::int64_t last_id() const { return last_id_; }
   // The last id before this history began: above 0 after the cluster's data was cleared.
-  std::int64_t start_id() const { return start_id_; }
+  [[nodiscard]] std::int64_t start_id() const { return start_id_; }
   // An estimate of the memory in use.
-  std::size_t bytes() const { return bytes_; }
+  [[nodiscard]] std::size_t bytes() const { return bytes_; }
 
   void add(HistoryEntry::Content content, Instant now);
   // These ignore a request that was not added, or was evicted.

@@ -19,8 +19,8 @@ class IdPattern {
   // Errors: invalid_argument, with what is wrong in the expression.
   static Result<IdPattern> parse(const std::string& text);
 
-  bool matches(const std::string& id) const;
-  const std::string& text() const;
+  [[nodiscard]] bool matches(const std::string& id) const;
+  [[nodiscard]] const std::string& text() const;
 
  private:
   explicit IdPattern(std::shared_ptr<const re2::RE2> compiled) : compiled_(std::move(compiled)) {}

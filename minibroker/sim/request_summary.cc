@@ -34,7 +34,7 @@ class SummaryReader {
   SummaryReader(MessageSummary& summary, const NamesByNumber& names)
       : summary_(summary), names_(names) {}
 
-  ErrorCode first_error() const { return first_error_; }
+  [[nodiscard]] ErrorCode first_error() const { return first_error_; }
 
   template <class Part>
   void read(const Part& it) {

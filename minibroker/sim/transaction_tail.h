@@ -17,7 +17,7 @@ class TransactionTail {
   // The states that are new since the last call, in the partitions that this broker leads.
   std::vector<TransactionState> read(int broker_id, const Replicas& replicas);
   // The transactional.id that waits for this producer's markers; null if none was seen.
-  const std::string* find_prepared(std::int64_t producer_id) const;
+  [[nodiscard]] const std::string* find_prepared(std::int64_t producer_id) const;
 
  private:
   struct Position {

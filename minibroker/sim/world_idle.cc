@@ -17,8 +17,8 @@ struct WaitingReplicaFetch {
   Instant* timeout;  // the follower's
   Duration round_trip;
 
-  Duration wait() const { return milliseconds(operation->body.max_wait_ms); }
-  Duration period() const { return wait() + round_trip; }
+  [[nodiscard]] Duration wait() const { return milliseconds(operation->body.max_wait_ms); }
+  [[nodiscard]] Duration period() const { return wait() + round_trip; }
 
   void postpone(Duration time) const {
     operation->deadline += time;
@@ -26,7 +26,7 @@ struct WaitingReplicaFetch {
   }
 
   // The periods whose last message, the next fetch, reaches the leader before `end`.
-  std::int64_t periods_before(Instant end) const {
+  [[nodiscard]] std::int64_t periods_before(Instant end) const {
     return std::max<std::int64_t>((end - Duration(1) - (operation->deadline - wait())) / period(),
                                   0);
   }

@@ -68,7 +68,7 @@ class Checker {
   }
 
  private:
-  Duration elapsed() const { return std::chrono::steady_clock::now() - started_at_; }
+  [[nodiscard]] Duration elapsed() const { return std::chrono::steady_clock::now() - started_at_; }
 
   void wait_for_fewer_than(std::size_t jobs) {
     do {
@@ -82,7 +82,7 @@ class Checker {
     } while (pool_.size() >= jobs);
   }
 
-  bool may_need_burst() const {
+  [[nodiscard]] bool may_need_burst() const {
     const auto may_select = [](const std::string& it) {
       return it.starts_with("burst") || is_trial_pattern(it.substr(0, 5));
     };
@@ -153,7 +153,7 @@ class Checker {
       if (!it.run.findings.empty()) result_.trials.push_back(runner_.conclude(it, known_.profile));
   }
 
-  bool should_stop() const {
+  [[nodiscard]] bool should_stop() const {
     return pool_.is_interrupted() ||
            (!options_.keeps_going &&
             (result_.count(Status::violation) > 0 ||

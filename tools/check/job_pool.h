@@ -23,8 +23,8 @@ class JobPool {
   // Handles a completion or a signal, or returns after a short time.
   void wait();
 
-  std::size_t size() const { return threads_.size(); }
-  bool is_interrupted() const { return is_interrupted_; }
+  [[nodiscard]] std::size_t size() const { return threads_.size(); }
+  [[nodiscard]] bool is_interrupted() const { return is_interrupted_; }
 
  private:
   asio::io_context context_;

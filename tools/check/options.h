@@ -42,10 +42,12 @@ struct Options {
   std::filesystem::path logs;
   std::vector<std::string> replay_prefix;  // the command line without trial selection and program
 
-  bool is_input(const std::string& topic) const {
+  [[nodiscard]] bool is_input(const std::string& topic) const {
     return std::ranges::count(inputs, topic, &minibroker::TopicSettings::name) > 0;
   }
-  bool is_output(const std::string& topic) const { return std::ranges::count(outputs, topic) > 0; }
+  [[nodiscard]] bool is_output(const std::string& topic) const {
+    return std::ranges::count(outputs, topic) > 0;
+  }
 };
 
 }  // namespace fencepost::check

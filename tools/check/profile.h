@@ -23,8 +23,8 @@ struct Profile {
   double busy_cores = 0;             // CPU time divided by run time
   std::int64_t memory_bytes = 0;
 
-  bool sends(protocol::ApiKey api) const { return api_versions.contains(api); }
-  bool joins_group() const {
+  [[nodiscard]] bool sends(protocol::ApiKey api) const { return api_versions.contains(api); }
+  [[nodiscard]] bool joins_group() const {
     return sends(protocol::ApiKey::join_group) || sends(protocol::ApiKey::consumer_group_heartbeat);
   }
 };

@@ -32,10 +32,10 @@ struct CheckResult {
   std::vector<TrialResult> trials;  // the smallest faults first
   Duration duration{};
 
-  std::size_t count(Status status) const {
+  [[nodiscard]] std::size_t count(Status status) const {
     return static_cast<std::size_t>(std::ranges::count(trials, status, &TrialResult::status));
   }
-  const TrialResult* first(Status status) const {
+  [[nodiscard]] const TrialResult* first(Status status) const {
     const auto found = std::ranges::find(trials, status, &TrialResult::status);
     return found == trials.end() ? nullptr : &*found;
   }

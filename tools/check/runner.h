@@ -30,13 +30,13 @@ class Runner {
   SavedRun fault_free(const std::string& name, const Input& input, const std::stop_token& stop);
   // Repeats the trial once if it is inconclusive or misses its fault.
   TrialResult trial(const Faults& faults, const Knowledge& known, const std::stop_token& stop);
-  TrialResult conclude(const SavedRun& saved, const Profile& fault_free) const;
+  [[nodiscard]] TrialResult conclude(const SavedRun& saved, const Profile& fault_free) const;
 
  private:
   SavedRun run_and_save(TrialResult result, const Input& input, const Profile* known,
                         const std::stop_token& stop,
                         const std::function<Run(const RunSetup&)>& script);
-  std::string replay_command(const Faults& faults) const;
+  [[nodiscard]] std::string replay_command(const Faults& faults) const;
 
   const Options& options_;
   const Inputs& inputs_;

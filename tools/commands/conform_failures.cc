@@ -45,9 +45,9 @@ class FailureComparison {
     return real;
   }
 
-  bool is_equal() const { return differences_.empty(); }
+  [[nodiscard]] bool is_equal() const { return differences_.empty(); }
 
-  int summarize() const {
+  [[nodiscard]] int summarize() const {
     const std::size_t equal = answers_ - differences_.size();
     show(fmt::format("{} of {} programs equal to the end; {} of {} answers equal", equal_programs_,
                      programs_, equal, answers_));

@@ -12,7 +12,7 @@ class TopicCleaner {
   TopicCleaner(ClusterOptions cluster, std::string prefix);
 
   // Deletes the topics that have the prefix. False, with a message, if any are left.
-  bool clean() const;
+  [[nodiscard]] bool clean() const;
   // After a signal, cleans and ends the process by that signal.
   void exit_if_interrupted() const;
 

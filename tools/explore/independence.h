@@ -14,7 +14,7 @@ struct Footprint {
   std::set<std::string> reads;
   std::set<std::string> writes;
 
-  bool conflicts_with(const Footprint& other) const;
+  [[nodiscard]] bool conflicts_with(const Footprint& other) const;
 };
 
 // Where a choice leads from some state.
@@ -43,8 +43,8 @@ class IndependentOrders {
     const Step* first_step = nullptr;
   };
 
-  const Transition* find(std::uint64_t from, const Choice& choice) const;
-  std::optional<Footprint> footprint_of(const Step& step, ChoiceKind kind) const;
+  [[nodiscard]] const Transition* find(std::uint64_t from, const Choice& choice) const;
+  [[nodiscard]] std::optional<Footprint> footprint_of(const Step& step, ChoiceKind kind) const;
   void add_markers(Footprint& footprint, const Step& step, ChoiceKind kind) const;
 
   const Program& program_;

@@ -33,7 +33,7 @@ struct ClusterPlan {
   bool can_share_cluster = false;
 
   // Whether the topic's settings make the broker sync every write.
-  bool syncs_every_write(const std::string& topic) const;
+  [[nodiscard]] bool syncs_every_write(const std::string& topic) const;
 };
 
 ClusterPlan plan_cluster(const scenario::Scenario& scenario, const scenario::Variant& variant);

@@ -21,8 +21,8 @@ class ClusterPool : public scenario::WorldSource {
   static Result<std::unique_ptr<ClusterPool>> make(const std::vector<std::string>& folders,
                                                    std::optional<std::string> as_version);
 
-  std::optional<std::string> skip_reason(const scenario::Scenario& scenario,
-                                         const scenario::Variant& variant) const override;
+  [[nodiscard]] std::optional<std::string> skip_reason(
+      const scenario::Scenario& scenario, const scenario::Variant& variant) const override;
   // The world must not outlive the pool.
   Result<scenario::OpenedWorld> open(const scenario::Scenario& scenario,
                                      const scenario::Variant& variant) override;

@@ -21,13 +21,13 @@ class LocalCluster {
   // Starts all processes, and does not wait until they serve.
   Result<void> start(const ClusterPlan& plan);
 
-  const Distribution& distribution() const { return launcher_.distribution(); }
-  const ClusterShape& shape() const { return shape_; }
-  const NodeLayout& layout(int broker) const { return nodes_.at(broker).layout; }
+  [[nodiscard]] const Distribution& distribution() const { return launcher_.distribution(); }
+  [[nodiscard]] const ClusterShape& shape() const { return shape_; }
+  [[nodiscard]] const NodeLayout& layout(int broker) const { return nodes_.at(broker).layout; }
   FaultProxy& proxy() { return proxy_; }
 
   // False also for a broker that the cluster does not have.
-  bool is(int broker, ProcessState state) const;
+  [[nodiscard]] bool is(int broker, ProcessState state) const;
   // Starts the process, or sends it SIGCONT, SIGSTOP or SIGKILL.
   void set_state(int id, ProcessState state);
 

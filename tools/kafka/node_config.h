@@ -17,7 +17,7 @@ struct NodeLayout {
   ListenerPorts client, internal;  // of a broker
   ListenerPorts controller;        // of the cluster's controller, or of ZooKeeper
 
-  std::filesystem::path data() const { return folder / "data"; }
+  [[nodiscard]] std::filesystem::path data() const { return folder / "data"; }
 };
 
 // The host that a broker advertises to clients. It is the simulation's name, and is never resolved.

@@ -21,13 +21,13 @@ class BrokerProperties {
   Result<void> add_override(const std::string& assignment);
   void put(const std::string& key, const std::string& value, const std::string& origin);
 
-  std::vector<std::string> keys() const;
+  [[nodiscard]] std::vector<std::string> keys() const;
   // The value, or an empty string. Marks the key as used.
   std::string use(const std::string& key);
   // The same for a comma-separated list, without empty items.
   std::vector<std::string> use_list(const std::string& key);
   // An error that names where the key was set.
-  Error problem(const std::string& key, const std::string& text) const;
+  [[nodiscard]] Error problem(const std::string& key, const std::string& text) const;
 
   // Sets the broker's keys, and returns warnings about those without effect. Call it last.
   // Errors: invalid_argument for a wrong value.

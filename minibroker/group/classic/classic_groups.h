@@ -36,8 +36,8 @@ class ClassicGroups {
   void complete_join(Group& group, Instant now);
   void end_initial_delay(Group& group, Instant now);
   void remove_member(Group& group, const std::string& member_id);
-  protocol::ErrorCode check_join(const protocol::JoinGroupRequest&) const;
-  bool accepts(const ClassicGroup& group, const std::string& member_id) const;
+  [[nodiscard]] protocol::ErrorCode check_join(const protocol::JoinGroupRequest&) const;
+  [[nodiscard]] bool accepts(const ClassicGroup& group, const std::string& member_id) const;
   void join_new_member(Group&, const RequestContext&, const protocol::JoinGroupRequest&,
                        Instant now);
   void join_known_member(Group&, const RequestContext&, const protocol::JoinGroupRequest&,
@@ -48,7 +48,8 @@ class ClassicGroups {
   void replace_static_member(Group&, ClassicMember& member, ClassicMember replacement, Instant now);
   std::string new_member_id(const std::string& prefix);
   void answer_join(const ClassicGroup&, const RequestContext&, const std::string& member_id);
-  protocol::ErrorCode check_sync(const Group*, const protocol::SyncGroupRequest&) const;
+  [[nodiscard]] protocol::ErrorCode check_sync(const Group*,
+                                               const protocol::SyncGroupRequest&) const;
   void write_assignment(Group&, const protocol::SyncGroupRequest&, Instant now);
   void answer_sync(const ClassicGroup&, const RequestContext&, protocol::ErrorCode,
                    const SharedBytes& assignment);

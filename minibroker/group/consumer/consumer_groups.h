@@ -60,7 +60,7 @@ class ConsumerGroups {
   void leave_consumer_group(const RequestContext&, const protocol::ConsumerGroupHeartbeatRequest&,
                             Instant now);
   void refuse_heartbeat(const RequestContext&, const Refusal&);
-  ConsumerStep begin_step(const ConsumerGroup&, Instant now) const;
+  [[nodiscard]] ConsumerStep begin_step(const ConsumerGroup&, Instant now) const;
   void finish_step(const std::string& group_id, ConsumerStep&,
                    std::vector<protocol::NewRecord> records_before, ConsumerAnswer, Instant now);
   void write_step(const std::string& group_id, GroupSnapshot before,
@@ -69,12 +69,14 @@ class ConsumerGroups {
   void convert_to_classic(Group&, const Downgrade&, std::vector<ConsumerChange>, ConsumerAnswer,
                           Instant now);
   void set_timer(Group&, const TimerChange&);
-  std::map<std::string, ResolvedRegex> search_topics(const RegexSearch& search, Instant now) const;
-  bool is_resolving(const std::string& group_id) const;
-  bool has_fresh_metadata(const std::string& group_id) const;
+  [[nodiscard]] std::map<std::string, ResolvedRegex> search_topics(const RegexSearch& search,
+                                                                   Instant now) const;
+  [[nodiscard]] bool is_resolving(const std::string& group_id) const;
+  [[nodiscard]] bool has_fresh_metadata(const std::string& group_id) const;
   std::string new_uuid();
   // Null: the log knows no group of that id.
-  const std::optional<ConsumerGroup>* committed_consumer_group(const std::string& group_id) const;
+  [[nodiscard]] const std::optional<ConsumerGroup>* committed_consumer_group(
+      const std::string& group_id) const;
   void start_join_timer(Group&, const ConsumerMember&, Instant now);
 
   GroupStore& store_;

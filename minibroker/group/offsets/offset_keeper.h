@@ -30,7 +30,7 @@ class OffsetKeeper {
 
   void answer_fetch(WaitingFetch fetch);
   // The partitions that need a tombstone when their offsets go.
-  std::set<TopicPartition> partitions_in_log(const Group&) const;
+  [[nodiscard]] std::set<TopicPartition> partitions_in_log(const Group&) const;
   void forget_offsets_of(const std::set<std::string>& topics, Instant now);
   void expire_offsets(std::int32_t partition, Shard& shard, Instant now);
 
@@ -39,12 +39,12 @@ class OffsetKeeper {
                                           Instant now);
   protocol::ErrorCode check_txn_offset_commit(const protocol::TxnOffsetCommitRequest&,
                                               int api_version, Instant now);
-  protocol::ErrorCode check_consumer_commit(const ConsumerGroup&,
-                                            const protocol::OffsetCommitRequest&,
-                                            int api_version) const;
-  protocol::ErrorCode check_consumer_commit(const ConsumerGroup&,
-                                            const protocol::TxnOffsetCommitRequest&,
-                                            int api_version) const;
+  [[nodiscard]] protocol::ErrorCode check_consumer_commit(const ConsumerGroup&,
+                                                          const protocol::OffsetCommitRequest&,
+                                                          int api_version) const;
+  [[nodiscard]] protocol::ErrorCode check_consumer_commit(const ConsumerGroup&,
+                                                          const protocol::TxnOffsetCommitRequest&,
+                                                          int api_version) const;
   // The offsets that can be written go into `reason`, as does the answer for each partition; their
   // records are returned (offset_writes.h).
   template <class Request, class Reason>
@@ -54,21 +54,22 @@ class OffsetKeeper {
   template <class Put>
   void take_written(const PendingWrite&, const LogWriteOutcome&, std::vector<NewOffset>&,
                     Instant now, Put put);
-  bool is_metadata_too_long(const std::string& metadata) const;
+  [[nodiscard]] bool is_metadata_too_long(const std::string& metadata) const;
   // See offset_answers.h.
-  bool merges_answers(bool is_nothing_refused) const {
+  [[nodiscard]] bool merges_answers(bool is_nothing_refused) const {
     return !is_nothing_refused || !store_.era.has_new_group_coordinator;
   }
-  int offset_value_version() const;
-  protocol::OffsetFetchResponse::OffsetFetchResponseGroup fetch_group(
+  [[nodiscard]] int offset_value_version() const;
+  [[nodiscard]] protocol::OffsetFetchResponse::OffsetFetchResponseGroup fetch_group(
       const protocol::OffsetFetchRequest::OffsetFetchRequestGroup&, protocol::ErrorCode available,
       bool require_stable, const TopicIds* topic_ids) const;
-  bool is_unstable(const std::string& group_id, const Group&, const TopicPartition&) const;
+  [[nodiscard]] bool is_unstable(const std::string& group_id, const Group&,
+                                 const TopicPartition&) const;
   void delete_offsets(PendingWrite, std::vector<protocol::NewRecord> tombstones, Instant now);
   void remove_offsets(const std::string& group_id, const std::vector<TopicPartition>&, Instant now);
   void end_if_unused(const std::string& group_id, Instant now);
-  bool is_expired(const Group& group, const std::string& topic, const StoredOffset& offset,
-                  Instant now) const;
+  [[nodiscard]] bool is_expired(const Group& group, const std::string& topic,
+                                const StoredOffset& offset, Instant now) const;
 
   GroupStore& store_;
 };

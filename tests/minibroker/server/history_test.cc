@@ -18,7 +18,7 @@ using Texts = std::vector<std::string>;
 struct HistoryBench : ClusterFixture {
   HistoryBench() : ClusterFixture(settings_of(3)) { cluster.keep_history(1 << 20); }
 
-  int leader() const { return state_of(*this).leader_id; }
+  [[nodiscard]] int leader() const { return state_of(*this).leader_id; }
   void produce() {
     send(to(leader()), produce_request("state", "v"), 9);
     settle();
@@ -31,14 +31,14 @@ struct HistoryBench : ClusterFixture {
     REQUIRE(error_of(call(leader(), request, 12)) == ErrorCode::none);
     return {"t", producer.producer_id, producer.producer_epoch, true, {}};
   }
-  RecordedRequest last(ApiKey api_key) const {
+  [[nodiscard]] RecordedRequest last(ApiKey api_key) const {
     std::optional<RecordedRequest> found;
     for (const HistoryEntry& entry : cluster.history()->entries())
       if (const auto* it = std::get_if<RecordedRequest>(&entry.content))
         if (it->request.api_key == api_key) found = *it;
     return found.value();
   }
-  Texts states() const {
+  [[nodiscard]] Texts states() const {
     Texts found;
     for (const HistoryEntry& entry : cluster.history()->entries())
       if (const auto* it = std::get_if<RecordedTransaction>(&entry.content))

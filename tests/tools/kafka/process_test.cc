@@ -16,7 +16,7 @@ struct KafkaFolder {
     create_directories((path / name).parent_path());
     std::ofstream(path / name, std::ios::binary) << text;
   }
-  std::string names_in(const std::string& folder) const {
+  [[nodiscard]] std::string names_in(const std::string& folder) const {
     std::string names;
     for (const auto& it : entries_of(path / folder)) names += it.filename().string() + " ";
     return names;

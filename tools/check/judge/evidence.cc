@@ -15,7 +15,7 @@ struct ObservedTransaction {
   SharedEntry offsets;
   SharedEntry end;
 
-  bool is_committed() const { return end && end->request.is_commit == true; }
+  [[nodiscard]] bool is_committed() const { return end && end->request.is_commit == true; }
 };
 
 // In the order of their first writes. A write outside a transaction counts as one without an end.

@@ -19,7 +19,7 @@ class Provenance {
       }
   }
 
-  const TopicRecord* source_of(const Payload& payload) const {
+  [[nodiscard]] const TopicRecord* source_of(const Payload& payload) const {
     constexpr std::string_view digits = "0123456789";
     if (!payload.value) return nullptr;
     const std::string_view value = *payload.value;
@@ -33,14 +33,14 @@ class Provenance {
   }
 
   // The share of the input that the records copy; 0 unless each copies a different input record.
-  double copied_share(const RecordList& records) const {
+  [[nodiscard]] double copied_share(const RecordList& records) const {
     std::set<const TopicRecord*> sources{nullptr};
     for (const TopicRecord& record : records)
       if (!sources.insert(source_of(record.payload)).second) return 0;
     return static_cast<double>(records.size()) / static_cast<double>(input_count_);
   }
 
-  bool has_one_source_partition_per_key(const RecordList& records) const {
+  [[nodiscard]] bool has_one_source_partition_per_key(const RecordList& records) const {
     std::map<Nullable, TopicPartition> sources;
     return std::ranges::all_of(records, [&](const TopicRecord& record) {
       const TopicRecord* source = source_of(record.payload);

@@ -128,7 +128,7 @@ class Planner {
     add(strikes_at_startup(fault) ? Faults{{Action::restart}, fault} : Faults{fault});
   }
 
-  bool applies(const Fault& fault) const {
+  [[nodiscard]] bool applies(const Fault& fault) const {
     if (fault.point && !profile_.sends(fault.point->api)) return false;
     if (needs_second_instance(fault.action) && options_.is_single_instance) return false;
     if (fault.action == Action::expire_transaction) return profile_.sends(ApiKey::end_txn);

@@ -29,7 +29,7 @@ class ClusterOperator {
   bool move_leaders(const std::function<bool(const std::string& topic)>& is_chosen);
 
   // Why the cluster refused input; empty if it has not.
-  const std::string& failure() const { return failure_; }
+  [[nodiscard]] const std::string& failure() const { return failure_; }
 
  private:
   template <class Request>

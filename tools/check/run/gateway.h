@@ -29,12 +29,12 @@ class Gateway {
   Gateway(minibroker::ClusterSettings settings, Hooks hooks);
 
   minibroker::Cluster& cluster() { return cluster_; }
-  Instant now() const { return clock_.now(); }
-  std::string bootstrap(Slot slot) const;
+  [[nodiscard]] Instant now() const { return clock_.now(); }
+  [[nodiscard]] std::string bootstrap(Slot slot) const;
 
   // Closes the slot's connections and attributes new ones to `process`. Empty refuses them.
   void assign(Slot slot, std::string process);
-  bool has_connections(Slot slot) const;
+  [[nodiscard]] bool has_connections(Slot slot) const;
 
   // Handles what is ready, after waiting at most that long for something to happen.
   void step(Duration wait);

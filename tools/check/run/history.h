@@ -29,11 +29,13 @@ struct Entry {
   std::optional<minibroker::sim::ResponseSummary> response;
   bool is_closed = false;  // the connection closed before the client had a response
 
-  bool is(protocol::ApiKey api) const {
+  [[nodiscard]] bool is(protocol::ApiKey api) const {
     return kind == EntryKind::request && request.api_key == api;
   }
-  bool succeeded() const { return response && response->error == protocol::ErrorCode::none; }
-  bool has_fetched_records() const;
+  [[nodiscard]] bool succeeded() const {
+    return response && response->error == protocol::ErrorCode::none;
+  }
+  [[nodiscard]] bool has_fetched_records() const;
 };
 using SharedEntry = std::shared_ptr<Entry>;
 using History = std::vector<SharedEntry>;

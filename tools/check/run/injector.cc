@@ -50,12 +50,12 @@ class Injector {
   }
 
  private:
-  bool is_at_point(const Entry& entry, Phase phase) const {
+  [[nodiscard]] bool is_at_point(const Entry& entry, Phase phase) const {
     return entry.slot == Slot::a && phase == point_.phase && entry.is(point_.api) &&
            (point_.topic.empty() || std::ranges::count(entry.request.topics, point_.topic) > 0);
   }
 
-  bool is_trigger(const Entry& entry, Phase phase) const {
+  [[nodiscard]] bool is_trigger(const Entry& entry, Phase phase) const {
     if (!is_at_point(entry, phase)) return false;
     if (phase == Phase::before) return true;
     return entry.is(ApiKey::fetch) ? entry.has_fetched_records() : entry.succeeded();

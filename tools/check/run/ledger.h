@@ -21,13 +21,13 @@ class Ledger {
   bool update(const minibroker::Cluster& cluster, const std::set<std::string>& subscribed);
 
   // Includes committed records above the last stable offset.
-  Output output() const;
-  std::size_t output_count() const { return output_count_; }
+  [[nodiscard]] Output output() const;
+  [[nodiscard]] std::size_t output_count() const { return output_count_; }
   // For each consumed partition, the offset after its last committed record.
-  const Offsets& ends() const { return ends_; }
+  [[nodiscard]] const Offsets& ends() const { return ends_; }
   // For each of these that has records, by how much the committed offset is lower.
-  Offsets lags() const;
-  bool are_offsets_complete() const;
+  [[nodiscard]] Offsets lags() const;
+  [[nodiscard]] bool are_offsets_complete() const;
 
  private:
   struct Log {

@@ -32,9 +32,9 @@ class Observer {
   ProcessView& view(const std::string& process) { return views_[process]; }
   std::map<std::string, ProcessView>& views() { return views_; }
   // Empty if no process of the program has initialised that id.
-  std::string owner_of(const std::string& transactional_id) const;
-  const std::set<std::string>& subscribed_topics() const { return subscribed_; }
-  const Profile& profile() const { return profile_; }
+  [[nodiscard]] std::string owner_of(const std::string& transactional_id) const;
+  [[nodiscard]] const std::set<std::string>& subscribed_topics() const { return subscribed_; }
+  [[nodiscard]] const Profile& profile() const { return profile_; }
 
  private:
   void note_subscription(const Entry& entry);

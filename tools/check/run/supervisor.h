@@ -37,22 +37,22 @@ class Supervisor {
   // Error: the program cannot be started.
   Result<void> update();
 
-  Duration now() const { return now_; }
+  [[nodiscard]] Duration now() const { return now_; }
   // The name of the slot's process; empty if it has none.
-  const std::string& process(Slot slot) const { return at(slot).name; }
-  bool is_wanted(Slot slot) const { return at(slot).is_wanted; }
-  bool is_frozen(Slot slot) const { return at(slot).is_frozen; }
+  [[nodiscard]] const std::string& process(Slot slot) const { return at(slot).name; }
+  [[nodiscard]] bool is_wanted(Slot slot) const { return at(slot).is_wanted; }
+  [[nodiscard]] bool is_frozen(Slot slot) const { return at(slot).is_frozen; }
   // Whether the process exists and is not frozen.
-  bool is_active(const std::string& process) const;
+  [[nodiscard]] bool is_active(const std::string& process) const;
   // Whether an instance is about to start or stop.
-  bool is_changing() const;
+  [[nodiscard]] bool is_changing() const;
 
   // Exits that nobody asked for, since the last reset.
-  int exit_count() const { return exit_count_; }
+  [[nodiscard]] int exit_count() const { return exit_count_; }
   void reset_exit_count() { exit_count_ = 0; }
   // The code and the last log line of the latest such exit.
-  const std::string& last_exit() const { return last_exit_; }
-  const Usage& usage() const { return usage_; }
+  [[nodiscard]] const std::string& last_exit() const { return last_exit_; }
+  [[nodiscard]] const Usage& usage() const { return usage_; }
 
  private:
   struct Instance {
@@ -66,9 +66,11 @@ class Supervisor {
   };
 
   Instance& at(Slot slot) { return instances_.at(static_cast<std::size_t>(slot)); }
-  const Instance& at(Slot slot) const { return instances_.at(static_cast<std::size_t>(slot)); }
-  std::filesystem::path scratch_folder(Slot slot) const;
-  std::string log_file(Slot slot) const;
+  [[nodiscard]] const Instance& at(Slot slot) const {
+    return instances_.at(static_cast<std::size_t>(slot));
+  }
+  [[nodiscard]] std::filesystem::path scratch_folder(Slot slot) const;
+  [[nodiscard]] std::string log_file(Slot slot) const;
   Result<void> launch(Slot slot);
   void notice_exit(Slot slot);
   void advance_clock();

@@ -29,17 +29,17 @@ class Testbed {
   Gateway& gateway() { return gateway_; }
   ClusterOperator& cluster_operator() { return operator_; }
   Supervisor& supervisor() { return supervisor_; }
-  const Ledger& ledger() const { return ledger_; }
-  const RunSetup& setup() const { return setup_; }
-  const History& history() const { return history_; }
+  [[nodiscard]] const Ledger& ledger() const { return ledger_; }
+  [[nodiscard]] const RunSetup& setup() const { return setup_; }
+  [[nodiscard]] const History& history() const { return history_; }
   ProcessView& view(Slot slot) { return observer_.view(supervisor_.process(slot)); }
-  Profile profile() const;
+  [[nodiscard]] Profile profile() const;
 
   void note(EntryKind kind, const std::string& process, const std::string& text);
   // Chooses the requests that wait. Those of a frozen instance always do.
   void set_hold(Hold hold) { hold_ = std::move(hold); }
 
-  std::size_t waves_left() const { return setup_.input.size() - next_wave_; }
+  [[nodiscard]] std::size_t waves_left() const { return setup_.input.size() - next_wave_; }
   void feed(WaveMode mode = WaveMode::plain);
   // Does nothing if only the wave for after the last fault is left.
   void feed_spare_wave();
@@ -59,22 +59,26 @@ class Testbed {
   bool is_settled();
   bool has_read_all();
   // Counts only transactions of processes that could still end them.
-  bool has_open_transaction() const;
+  [[nodiscard]] bool has_open_transaction() const;
   // Since the last new input, offset or output value.
-  Duration stalled_for() const { return supervisor_.now() - progress_at_; }
+  [[nodiscard]] Duration stalled_for() const { return supervisor_.now() - progress_at_; }
   // The same, but rereading, aborting and rebalancing also end the quiet.
-  Duration quiet_for() const { return supervisor_.now() - std::max(progress_at_, active_at_); }
-  Duration latency() const { return setup_.known != nullptr ? setup_.known->latency : latency_; }
+  [[nodiscard]] Duration quiet_for() const {
+    return supervisor_.now() - std::max(progress_at_, active_at_);
+  }
+  [[nodiscard]] Duration latency() const {
+    return setup_.known != nullptr ? setup_.known->latency : latency_;
+  }
   // --timeout, or more for a program that is slow even without faults.
-  Duration timeout() const {
+  [[nodiscard]] Duration timeout() const {
     return std::max(setup_.options.timeout, 4 * (latency() + setup_.options.settle));
   }
   // Restarts instance A and the timeout.
   void restart_stalled_program(const std::string& reason);
-  const std::vector<std::string>& restart_reasons() const { return restart_reasons_; }
+  [[nodiscard]] const std::vector<std::string>& restart_reasons() const { return restart_reasons_; }
 
   // Why the run cannot go on.
-  const std::optional<Error>& failure() const { return failure_; }
+  [[nodiscard]] const std::optional<Error>& failure() const { return failure_; }
 
  private:
   void on_outcome(const SharedEntry& entry);

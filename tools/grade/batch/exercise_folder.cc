@@ -42,7 +42,7 @@ Result<std::string> read_regular_file(const fs::path& file, std::size_t bytes_ma
 std::vector<std::string> yaml_files_in(const fs::path& folder) {
   std::vector<std::string> files;
   std::error_code error, ignored;
-  if (!fs::is_directory(folder, ignored)) return files;
+  if (!fs::is_directory(folder, ignored) || fs::is_symlink(folder, ignored)) return files;
   for (fs::directory_iterator it(folder, error), end; !error && it != end; it.increment(error)) {
     if (it->path().filename().string().starts_with('.')) continue;
     if (it->is_directory(ignored) && !it->is_symlink(ignored))

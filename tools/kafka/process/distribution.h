@@ -15,11 +15,11 @@ struct Distribution {
   std::vector<std::string> jars;
 
   // "4.4", as `as_version` names it.
-  std::string era_name() const {
+  [[nodiscard]] std::string era_name() const {
     return std::to_string(release.first) + "." + std::to_string(release.second);
   }
   // KRaft is production-ready from 3.3 (KIP-833).
-  bool needs_zookeeper() const { return release < std::pair(3, 3); }
+  [[nodiscard]] bool needs_zookeeper() const { return release < std::pair(3, 3); }
 };
 
 // Error invalid_argument says what the folder lacks.

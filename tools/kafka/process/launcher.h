@@ -19,15 +19,16 @@ class Launcher {
   // Finds Java by JAVA_HOME or PATH. Error invalid_argument if it is missing or too old.
   static Result<Launcher> make(Distribution distribution, const std::filesystem::path& scratch);
 
-  const Distribution& distribution() const { return distribution_; }
+  [[nodiscard]] const Distribution& distribution() const { return distribution_; }
 
   // The command for a server whose folder `node` holds server.properties.
-  Command server_command(const std::string& main_class, const std::filesystem::path& node) const;
+  [[nodiscard]] Command server_command(const std::string& main_class,
+                                       const std::filesystem::path& node) const;
   // Gives a controller its bootstrap metadata. `features` are NAME=LEVEL.
   Result<void> format(const std::filesystem::path& node,
                       const std::vector<std::string>& features) const;
   // What Kafka rejects in the node's settings; empty if nothing. Jars without a logger do not say.
-  std::string settings_error(const std::filesystem::path& node) const;
+  [[nodiscard]] std::string settings_error(const std::filesystem::path& node) const;
 
   // Saves the list of classes that the nodes of a cluster loaded, unless there is an archive.
   void save_class_list(const std::filesystem::path& cluster) const;
@@ -35,7 +36,7 @@ class Launcher {
   void build_archive() const;
 
  private:
-  Command java(const Command& arguments) const;
+  [[nodiscard]] Command java(const Command& arguments) const;
 
   Distribution distribution_;
   std::filesystem::path java_, scratch_, cache_;

@@ -33,7 +33,7 @@ class FaultRouter {
   void receive(Packet packet, Instant now);
   // The packets to write now, in order.
   std::vector<Packet> take_due(Instant now);
-  std::optional<Instant> next_deadline() const;
+  [[nodiscard]] std::optional<Instant> next_deadline() const;
 
   minibroker::sim::FaultPlan& rules() { return rules_; }
   minibroker::sim::Links& links() { return links_; }
@@ -45,15 +45,15 @@ class FaultRouter {
   // Ends the rule and drops what it holds.
   void discard(const std::string& name, Instant now);
   // The broker whose request the rule holds, if it holds one.
-  std::optional<int> held_sender(const std::string& name) const;
+  [[nodiscard]] std::optional<int> held_sender(const std::string& name) const;
 
   // The requests that a broker is working on, by connection and correlation id. Fetches and
   // requests to the controller are always in flight and are left out, here and in last_activity().
-  std::map<std::string, protocol::ApiKey> requests_in_progress() const;
+  [[nodiscard]] std::map<std::string, protocol::ApiKey> requests_in_progress() const;
   // In the future while a delayed packet travels.
-  Instant last_activity() const { return last_activity_; }
+  [[nodiscard]] Instant last_activity() const { return last_activity_; }
   // Whether a fault may be keeping the cluster from finishing its work.
-  bool is_obstructing() const;
+  [[nodiscard]] bool is_obstructing() const;
 
  private:
   struct Request {
@@ -74,7 +74,7 @@ class FaultRouter {
 
   void receive_request(Packet packet, Instant now);
   void receive_response(Packet packet, Instant now);
-  minibroker::sim::MessageFacts facts_of(const Packet& packet) const;
+  [[nodiscard]] minibroker::sim::MessageFacts facts_of(const Packet& packet) const;
   void apply(const minibroker::sim::FaultRule& rule, Packet packet, Instant now);
   void hold(const std::string& name, Packet packet);
   std::size_t send_held(const std::string& name, Instant now, Duration delay = {});

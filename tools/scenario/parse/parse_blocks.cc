@@ -34,7 +34,7 @@ class BlockParser {
   }
 
  private:
-  bool is_too_large() const {
+  [[nodiscard]] bool is_too_large() const {
     return std::ssize(scenario_.steps) > flattened_steps_max || bytes_ > flattened_bytes_max;
   }
 

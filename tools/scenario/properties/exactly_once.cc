@@ -17,7 +17,7 @@ class RelayProperty : public PropertyOf<RelayProperty> {
     for (RelayLedger& ledger : ledgers_) ledger.observe(facts);
   }
 
-  std::optional<std::string> broken() const override {
+  [[nodiscard]] std::optional<std::string> broken() const override {
     for (const RelayLedger& ledger : ledgers_)
       if (std::optional<std::string> why = check_(ledger)) return why;
     return std::nullopt;

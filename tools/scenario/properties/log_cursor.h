@@ -16,13 +16,13 @@ class LogCursor {
 
   // Whether batches that were read may have changed: by truncation, deletion, compaction or a new
   // leader. The caller then starts over with a new cursor.
-  bool is_outdated(const minibroker::PartitionState& partition) const;
+  [[nodiscard]] bool is_outdated(const minibroker::PartitionState& partition) const;
   // The unread batches that begin below `end`.
   Batches read(const minibroker::PartitionState& partition,
                std::int64_t end = minibroker::all_offsets);
   // The unread batches whose outcome is final: below the last stable offset and any open batch.
   Batches read_stable(const minibroker::PartitionState& partition);
-  Batches unread(const minibroker::PartitionState& partition) const {
+  [[nodiscard]] Batches unread(const minibroker::PartitionState& partition) const {
     return Batches(partition.batches).subspan(count_);
   }
 

@@ -15,12 +15,12 @@ class RelayLedger {
   void observe(const StepFacts& facts);
 
   // A committed output that is a duplicate or has no input.
-  std::optional<std::string> surplus() const;
+  [[nodiscard]] std::optional<std::string> surplus() const;
   // An input below the committed offset whose output is neither committed nor in an open
   // transaction.
-  std::optional<std::string> skipped() const;
+  [[nodiscard]] std::optional<std::string> skipped() const;
   // An input without an output that read_committed consumers can read.
-  std::optional<std::string> missing() const;
+  [[nodiscard]] std::optional<std::string> missing() const;
   void add_to(Digest& digest) const;
 
  private:
@@ -38,13 +38,13 @@ class RelayLedger {
     std::int64_t consumed_end = 0;
   };
 
-  bool is_outdated(const StepFacts& facts) const;
+  [[nodiscard]] bool is_outdated(const StepFacts& facts) const;
   void read_input(const minibroker::PartitionState& partition);
   void read_consumed(const minibroker::PartitionState& partition, std::int64_t end);
   void read_output(const minibroker::PartitionState& partition);
   // Adds to one count of the record's key, and of the input record that it stands for.
   void count(const std::string& record, int Counts::*what, int amount = 1);
-  std::string input_of(const std::string& output) const;
+  [[nodiscard]] std::string input_of(const std::string& output) const;
 
   const Relay* relay_;
   std::map<TopicPartition, Log> logs_;

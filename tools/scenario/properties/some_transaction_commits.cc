@@ -18,7 +18,7 @@ class SomeTransactionCommits : public PropertyOf<SomeTransactionCommits> {
     }
   }
 
-  std::optional<std::string> broken() const override {
+  [[nodiscard]] std::optional<std::string> broken() const override {
     if (has_commit_) return std::nullopt;
     return "no transaction has committed a record or an offset that consumers can read";
   }

@@ -23,7 +23,7 @@ class ClusterWatch {
   // Fills in the changes, state lines and timeline since the previous call.
   void describe(StepReport& step);
   // As of the last describe(), with all batches.
-  const std::vector<minibroker::PartitionState>& partitions() const {
+  [[nodiscard]] const std::vector<minibroker::PartitionState>& partitions() const {
     return tracker_.state().partitions;
   }
 

@@ -15,7 +15,7 @@ class StateTracker {
   void report_whole_logs() { reports_whole_logs_ = true; }
   // Afterwards state() equals state_of(cluster). The first call reports everything as changed.
   StateChanges update(const minibroker::Cluster& cluster);
-  const ClusterState& state() const { return state_; }
+  [[nodiscard]] const ClusterState& state() const { return state_; }
 
  private:
   struct TrackedLog {

@@ -15,16 +15,16 @@ class RealWorld : public World {
   asio::io_context& io() override { return io_; }
   client::Transport& network() override { return *network_; }
   client::Clock& clock() override { return clock_; }
-  std::vector<client::Address> bootstrap() const override { return bootstrap_; }
-  client::ConnectionOptions connection() const override { return connection_; }
+  [[nodiscard]] std::vector<client::Address> bootstrap() const override { return bootstrap_; }
+  [[nodiscard]] client::ConnectionOptions connection() const override { return connection_; }
   minibroker::Cluster* cluster() override { return nullptr; }
 
   bool run_until(const std::function<bool()>& done) override;
   void settle() override;
   void advance(Duration duration) override;
 
-  bool can_be_copied() const override { return false; }
-  std::unique_ptr<World> copy() const override { return nullptr; }
+  [[nodiscard]] bool can_be_copied() const override { return false; }
+  [[nodiscard]] std::unique_ptr<World> copy() const override { return nullptr; }
 
  private:
   void run_one(Duration timeout);

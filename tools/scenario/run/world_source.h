@@ -24,8 +24,8 @@ class WorldSource {
  public:
   virtual ~WorldSource() = default;
   // Why the variant cannot run here, if it cannot.
-  virtual std::optional<std::string> skip_reason(const Scenario& scenario,
-                                                 const Variant& variant) const = 0;
+  [[nodiscard]] virtual std::optional<std::string> skip_reason(const Scenario& scenario,
+                                                               const Variant& variant) const = 0;
   // The previous world must have been destroyed. An error means that no cluster is available.
   virtual Result<OpenedWorld> open(const Scenario& scenario, const Variant& variant) = 0;
 };

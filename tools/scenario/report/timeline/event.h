@@ -27,7 +27,7 @@ struct TimelineEvent {
   nlohmann::ordered_json value = {};
   bool is_minor = false;  // the state after the step tells as much
 
-  bool is_message() const { return kind == Kind::request || kind == Kind::response; }
+  [[nodiscard]] bool is_message() const { return kind == Kind::request || kind == Kind::response; }
 };
 
 using TimelineSink = std::function<void(TimelineEvent)>;

@@ -25,7 +25,7 @@ class StateRecorder {
   void scan_partitions();
   void scan_partition(const TopicPartition& partition);
   void scan_groups();
-  int group_coordinator(const std::string& group_id) const;
+  [[nodiscard]] int group_coordinator(const std::string& group_id) const;
   void emit(TimelineEvent event);
 
   const minibroker::Cluster& cluster_;
