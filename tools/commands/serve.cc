@@ -114,8 +114,12 @@ Result<void> apply_properties(const ServeOptions& options, ClusterSettings& clus
                               ServerSettings& server) {
   Result<BrokerProperties> properties = gather_properties(options);
   if (!properties) return properties.error();
-  auto listeners =
-      configured_listeners(*properties, {options.security.listeners, options.advertised_listeners,
+  // By itself, -c moves no listener: command lines of the first release must stay on loopback.
+  BrokerProperties none;
+  const bool is_plain = options.properties_file.empty() && !options.reads_environment &&
+                        options.security.listeners.empty() && options.advertised_listeners.empty();
+  auto listeners = configured_listeners(is_plain ? none : *properties,
+                                        {options.security.listeners, options.advertised_listeners,
                                          options.host, options.port, options.reads_environment});
   if (!listeners) return listeners.error();
   server.listeners = std::move(*listeners);
