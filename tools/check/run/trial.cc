@@ -27,7 +27,7 @@ Error stall_reason(Testbed& bed) {
 }
 
 // Output that is written at shutdown counts too.
-Run shut_down(Testbed& bed, std::optional<Error> problem) {
+Run shut_down(Testbed& bed, const std::optional<Error>& problem) {
   bed.supervisor().stop(Slot::a);
   bed.wait_at_most(Duration::max(), [&] { return !bed.supervisor().is_changing(); });
   Run run;
@@ -35,7 +35,7 @@ Run shut_down(Testbed& bed, std::optional<Error> problem) {
   run.history = bed.history();
   run.profile = bed.profile();
   run.restart_reasons = bed.restart_reasons();
-  run.problem = bed.failure() ? bed.failure() : std::move(problem);
+  run.problem = bed.failure() ? bed.failure() : problem;
   return run;
 }
 
