@@ -40,7 +40,12 @@ def write_endless_repair() -> Path:
         for actor in ["Old", "New"]:
             text += f"  - {actor}.offset_commit: {{group: {actor}{offset}, offsets: {{in-0: 0}}}}\n"
     Path("endless.yaml").write_text(text)
-    return EXERCISES / "single-writer"
+    exercise = Path("lenient/single-writer")
+    shutil.copytree(EXERCISES / "single-writer", exercise, dirs_exist_ok=True)
+    rules = exercise / "exercise.yaml"
+    allowed = "  steps:\n    offset_commit: [group, offsets]\n"
+    rules.write_text(rules.read_text().replace("  steps:\n", allowed))
+    return exercise
 
 
 class Grade(unittest.TestCase):

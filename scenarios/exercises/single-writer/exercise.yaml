@@ -19,7 +19,6 @@ edit:
   steps:
     init_producer_id: [transactional_id]
     heartbeat: [group]
-    offset_commit: [group, offsets]
     offset_fetch: [group, partitions, require_stable]
     txn_offset_commit: [group, offsets]
 trials:
