@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "protocol/error_code.h"
+#include "tools/explore/observed_partitions.h"
 #include "tools/scenario/verbs/cluster_steps.h"
 
 namespace fencepost::scenario {
@@ -462,8 +463,10 @@ void Execution::finish() {
 }
 
 void Execution::observe() {
-  partitions_ =
-      std::make_shared<const std::vector<minibroker::PartitionState>>(cluster_.partitions());
+  partitions_ = std::make_shared<const std::vector<minibroker::PartitionState>>(
+      limits_.is_reduced && program_.is_ordinary()
+          ? observed_partitions(cluster_, partitions_.get())
+          : cluster_.partitions());
   const StepFacts facts{cluster_, program_.scenario(), *partitions_, std::exchange(deeds_, {})};
   for (const auto& [name, property] : properties_) property->observe(facts);
   if (!violation_) note_violation(program_.scenario().always);

@@ -13,4 +13,5 @@ scenario_sources += files(
   'shares.cc',
   'state_digest.cc',
   'independence.cc',
+  'observed_partitions.cc',
 )

@@ -7,7 +7,8 @@
 // forbid what comes next.
 //
 // A reduced search also leaves out what can have no further effect: the memory of an actor that has
-// ended, and the moment of the last crash once all partitions have failed over.
+// ended, the age of a step that no timer runs from, and the moment of the last crash once all
+// partitions have failed over.
 #include <algorithm>
 
 #include "tools/explore/execution.h"
@@ -128,6 +129,40 @@ void add(Digest& digest, const Owners& owners, const Actor& actor) {
     digest.add(it.key.value_or("null") + "=" + it.value.value_or("null") + "\n");
 }
 
+// Whether more than a listed member's session may be timed from a step: expiry, retention, or a
+// membership that the group does not show under the actor's name.
+bool may_have_other_timers(const Program& program) {
+  const auto sets_time = [](const std::map<std::string, std::string>& settings) {
+    return std::ranges::any_of(settings, [](const auto& it) {
+      return it.first.ends_with(".ms") || it.first.ends_with(".minutes") ||
+             it.first.ends_with(".hours");
+    });
+  };
+  const Scenario& scenario = program.scenario();
+  if (!program.is_ordinary() || sets_time(scenario.settings) ||
+      sets_time(program.variant().settings) ||
+      std::ranges::any_of(scenario.topics, sets_time, &minibroker::TopicSettings::config))
+    return true;
+  Duration left = std::chrono::hours(1);  // far below the shortest default expiry, one day
+  for (const Duration time : program.bounds().clock) left -= std::min(left, time);
+  for (const Step& step : scenario.steps) {
+    const Arguments& arguments = step.arguments;
+    if (step.verb->name == "join_group" || arguments.has("group_instance_id") ||
+        arguments.has("protocol") || arguments.has("age"))
+      return true;
+    left -= std::min(left, arguments.duration("by").value_or(Duration{}));
+  }
+  return left == Duration{};
+}
+
+// Whether a session or a rebalance may be timed from the actor's last step.
+bool has_group_timer(const std::vector<minibroker::GroupState>& groups, const std::string& actor) {
+  return std::ranges::any_of(groups, [&](const minibroker::GroupState& group) {
+    return (group.state != "Stable" && group.state != "Empty") ||
+           std::ranges::count(group.members, actor, owner_of_member) != 0;
+  });
+}
+
 }  // namespace
 
 // Where the actor stands in its program.
@@ -178,13 +213,16 @@ bool Execution::has_failed_over() const {
 }
 
 void Execution::add_actors(Digest& digest) const {
+  const bool keeps_all_ages = !limits_.is_reduced || may_have_other_timers(program_);
+  const std::vector<minibroker::GroupState> groups = cluster_.groups();
   const Instant now = stage_.now();
   for (std::size_t actor = 0; actor < actors_.size(); ++actor) {
     if (is_gone_for_good(actor))
       digest.add("ended");
     else
       add_progress(digest, actor);
-    digest.add(rough(now - actors_[actor].last_step, std::chrono::seconds(10)));
+    if (keeps_all_ages || has_group_timer(groups, program_.actors()[actor].name))
+      digest.add(rough(now - actors_[actor].last_step, std::chrono::seconds(10)));
   }
   digest.add(static_cast<std::int64_t>(barriers_done_));
   std::vector<std::pair<std::uint64_t, bool>> held;
@@ -225,6 +263,7 @@ std::uint64_t Execution::digest() const {
   cluster_.faults().add_to(digest);
   for (const auto& [name, property] : properties_) property->add_memory(digest);
   if (may_lose_unsynced()) digest.add(static_cast<std::int64_t>(cluster_.disk_digest()));
+
   digest.add(rough(now - start_, std::chrono::seconds(10)));
   return digest.value();
 }

@@ -174,6 +174,11 @@ TEST_CASE("The reduced search counts and finds what the unreduced one does", "[t
        {"explore: {held: 1}\n", "explore: {held: 1}\nas_version: '3.5'\n",
         "explore: {lost_replies: 1}\n", "explore: {held_markers: 1}\n", "explore: {clock: 71s}\n"})
     compare_searches(head, tests::is_exhaustive() ? random_producers(random) : small);
+  compare_searches("explore: {clock: [30s, 20s]}\n", R"(
+  - C.join: {group: g, topics: in}
+  - {C.heartbeat: {}, expect: NONE}
+  - P.produce: {to: a-0, key: k, value: v}
+)");
   compare_searches("brokers: 3\nexplore: {crashes: 1}\n", R"(
   - P.init_producer_id: t
   - {P.txn_offset_commit: {group: g, offsets: {in-0: 1}}, expect: NONE}
