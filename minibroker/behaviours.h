@@ -49,8 +49,6 @@ constexpr Behaviour rejects_unknown_instance_id{release_3_5};
 // TxnOffsetCommit checks the member id if there is one, and the generation if there is one.
 constexpr Behaviour checks_member_and_generation_apart{release_2_8, release_2_8};
 constexpr Behaviour ignores_case_in_state_filter{release_3_8};
-// The new coordinator creates a group even for a commit whose offsets are all rejected.
-constexpr Behaviour rejected_commit_creates_group{release_4_0, release_4_3};
 // An offset with oversized metadata stays pending if another offset of its request is written.
 constexpr Behaviour leaves_rejected_offsets_pending{release_2_8, release_3_6};
 

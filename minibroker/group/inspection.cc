@@ -68,7 +68,7 @@ std::vector<GroupState> GroupCoordinator::states() const {
   std::map<std::string, GroupState> by_id;
   for (const auto& [partition, shard] : store_.shards) {
     for (const auto& [group_id, group] : shard.groups) {
-      if (group.is_deleted) continue;
+      if (group.is_deleted || shard.unwritten_groups.contains(group_id)) continue;
       GroupState& state = by_id[group_id];
       state.group_id = group_id;
       if (group.consumer.has_value()) {

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "minibroker/behaviours.h"
 #include "minibroker/broker/internal_topics.h"
 #include "minibroker/broker/log_errors.h"
 #include "minibroker/group/group_log.h"
@@ -86,7 +85,7 @@ bool GroupStore::is_unused(const Group& group) const {
 }
 
 void GroupStore::note_rejected_commit(const std::string& group_id, Instant now) {
-  if (!era.has(behaviour::rejected_commit_creates_group) || find_group(group_id) != nullptr) return;
+  if (!era.has_new_group_coordinator || find_group(group_id) != nullptr) return;
   get_or_create_group(group_id, now);
   shards.at(partition_of(group_id)).unwritten_groups.insert(group_id);
 }
