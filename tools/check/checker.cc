@@ -14,7 +14,7 @@ namespace fencepost::check {
 namespace {
 
 constexpr std::size_t inconclusive_trials_max = 3;
-constexpr Duration start_delay_max = milliseconds(700);
+constexpr Duration start_delay_max = milliseconds(100);  // per running trial
 
 // Raises the soft limit, and returns it.
 double raise_open_file_limit() {
@@ -172,7 +172,7 @@ class Checker {
           };
         });
     // Starved programs miss their own timeouts, which blurs the faults. So starts are spread out.
-    const Duration latest = elapsed() + start_delay_max;
+    const Duration latest = elapsed() + start_delay_max * std::ssize(running_);
     do {
       wait_for_fewer_than(jobs_);
     } while (elapsed() < latest && is_machine_overloaded());

@@ -72,17 +72,20 @@ TrialResult Runner::conclude(const SavedRun& saved, const Profile& fault_free) c
   result.restart_reasons = run.restart_reasons;
   result.status = run.has_reached_faults ? Status::passed : Status::not_reached;
   if (!run.findings.empty()) {
-    result.status = Status::violation;
+    // A late request that was never delivered excuses nothing.
+    Faults causes = result.faults;
+    if (!run.has_reached_faults)
+      std::erase_if(causes, [](const Fault& it) { return it.action == Action::late_duplicate; });
+    const bool is_excused = !options_.is_strict && is_kafka_hole(causes, options_, fault_free);
+    result.status = is_excused ? Status::kafka_hole : Status::violation;
     result.findings = run.findings;
-    result.diagnosis = diagnose({options_, fault_free, result.faults, run.findings, run.history});
+    result.diagnosis = diagnose({options_, fault_free, causes, run.findings, run.history});
   } else if (run.problem) {
     result.status = Status::inconclusive;
     result.reason = run.problem->text;
   } else {
     return result;
   }
-  if (!options_.is_strict && is_kafka_hole(result.faults, options_, fault_free))
-    result.status = Status::kafka_hole;
   result.history = run.history;
   result.replay = replay_command(result.faults);
   return result;

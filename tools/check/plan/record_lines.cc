@@ -30,7 +30,8 @@ Result<ordered_json> parse_record_object(const std::string& line) {
   ordered_json object = ordered_json::parse(line, limit_depth, false);
   if (is_too_deep) return invalid_argument("the JSON is nested more than 100 levels deep");
   if (!object.is_object())
-    return invalid_argument(R"(expected a JSON object such as {"key": "k1", "value": "v1"})");
+    return invalid_argument(
+        R"(expected one valid JSON object per line, such as {"key": "k1", "value": "v1"})");
   for (const auto& item : object.items())
     if (std::ranges::count(fields, item.key()) == 0)
       return invalid_argument("unknown field " + client::quoted_value(item.key()) +

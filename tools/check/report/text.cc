@@ -162,6 +162,8 @@ std::string verdict_line(const CheckResult& result) {
   if (const TrialResult* failed = result.first(Status::violation))
     return "FAIL: " + trial_summary(*failed);
   if (result.verdict != Status::passed) return "INCONCLUSIVE: " + escape_controls(result.reason);
+  if (result.count(Status::passed) == 0)
+    return "PASS: the selected trials showed only a hole in Kafka";
   return "PASS: the output was right in " + counted(result.count(Status::passed), "trial");
 }
 
