@@ -88,6 +88,7 @@ std::vector<GroupState> GroupCoordinator::states() const {
     }
   }
   std::vector<GroupState> states;
+  states.reserve(by_id.size());
   for (auto& [group_id, state] : by_id) states.push_back(std::move(state));
   return states;
 }

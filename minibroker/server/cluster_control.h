@@ -51,7 +51,7 @@ class ClusterControl {
   // The retained requests, of one API or of all.
   Result<std::vector<sim::RecordedRequest>> requests(std::optional<protocol::ApiKey> api_key = {});
   // The value for a client's bootstrap.servers; see addresses.h.
-  std::string bootstrap_servers(const std::string& listener = {}) const;
+  [[nodiscard]] std::string bootstrap_servers(const std::string& listener = {}) const;
 
   Result<Instant> now();
   // Advances the clock and fires the timers that are due. Needs ServerSettings::has_manual_clock.

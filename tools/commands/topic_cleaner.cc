@@ -34,7 +34,7 @@ bool TopicCleaner::clean() const {
 
 void TopicCleaner::exit_if_interrupted() const {
   if (deferred_signal == 0) return;
-  clean();
+  static_cast<void>(clean());  // it reports its own failure
   std::signal(deferred_signal, SIG_DFL);
   std::raise(deferred_signal);
 }

@@ -28,8 +28,8 @@ class ClusterPool : public scenario::WorldSource {
                                      const scenario::Variant& variant) override;
 
  private:
-  Result<const Launcher*> launcher_for(const scenario::Scenario& scenario,
-                                       const scenario::Variant& variant) const;
+  [[nodiscard]] Result<const Launcher*> launcher_for(const scenario::Scenario& scenario,
+                                                     const scenario::Variant& variant) const;
 
   std::unique_ptr<ScratchDirectory> scratch_;
   std::vector<Launcher> launchers_;

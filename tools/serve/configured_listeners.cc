@@ -59,6 +59,7 @@ Result<void> map_listener_protocols(BrokerProperties& properties, ListenerList& 
     const auto protocol = minibroker::security::find_protocol(name);
     if (!protocol) {
       std::vector<std::string_view> known;
+      known.reserve(std::size(minibroker::security::protocols));
       for (const auto it : minibroker::security::protocols) known.push_back(to_string(it));
       return properties.problem(protocol_map_key,
                                 "the listener " + listener.name +

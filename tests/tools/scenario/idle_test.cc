@@ -50,7 +50,7 @@ TEST_CASE("A cluster that skips idle fetches keeps time with one that sends them
     Execution skipping(program, limits, make_cluster(settings), settings.start);
     Execution sending(program, limits, watched, settings.start);
     for (auto choices = sending.choices(); !choices.empty(); choices = sending.choices()) {
-      const Choice choice = choices[random.below(2) * random.below(choices.size())];
+      const Choice& choice = choices[random.below(2) * random.below(choices.size())];
       skipping.take(choice);
       sending.take(choice);
       INFO(between << ", seed " << seed << ", choice " << sending.history().size());

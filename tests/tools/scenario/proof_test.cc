@@ -46,8 +46,8 @@ std::string random_producers(Random& random) {
       "txn_offset_commit: {group: g, offsets: {in-0: 1}}, expect: NONE",
       "read: a-0, expect: {records: []}",
       "watermarks: b-0, expect: {last_stable_offset: 0}",
-      "offset_fetch: {group: g, partitions: in-0, require_stable: false}, expect: {offsets: {in-0: "
-      "-1}}"};
+      ("offset_fetch: {group: g, partitions: in-0, require_stable: false}, "
+       "expect: {offsets: {in-0: -1}}")};
   std::string text;
   for (const std::string actor : {"  - {P.", "  - {Q."}) {
     text += actor + "init_producer_id: t" + std::to_string(random.below(3)) + "}\n";
