@@ -69,8 +69,13 @@ class Explorer {
 
   void count_unmet(const Share& all) {
     result_.unmet.clear();
-    for (const auto& [index, schedules] : all.unmet)
-      result_.unmet.push_back({step_label(program_.scenario().steps.at(index)), schedules});
+    for (const auto& [index, schedules] : all.unmet) {
+      const Step& step = program_.scenario().steps.at(index);
+      result_.unmet.push_back({step_label(step), schedules});
+      if (step.expect && step.expect->is_required && !all.found)
+        result_.failure = step_label(step) +
+                          " has a require, but schedules end before it; raise explore: {steps}";
+    }
   }
 
   void name_unanswered() {

@@ -104,7 +104,7 @@ TEST_CASE("A requirement does not hold by being skipped", "[tools][proof]") {
 )";
   CHECK(contains(why_broken("", steps + "  - Q.init_producer_id: t\n"), "never runs"));
   CHECK(contains(why_broken("explore: {lost_replies: 1}\n", steps), "had to abort"));
-  CHECK(searched("explore: {steps: 2}\n", steps).unmet.size() == 1);
+  CHECK(contains(searched("explore: {steps: 2}\n", steps).failure, "schedules end before it"));
 }
 
 TEST_CASE("The fenced relay holds; the unfenced and the aborting one break", "[tools][proof]") {
@@ -140,6 +140,39 @@ TEST_CASE("Duplicates and losses are found among records of one key", "[tools][p
       - W$i.end_txn: commit
 )"),
                  "but 4 times"));
+}
+
+TEST_CASE("A partition without a leader hides no duplicate and no loss", "[tools][proof]") {
+  const Scenario scenario = parsed(R"(title: t
+topics: {in: {replication_factor: 1}, out: {partitions: 2, replication_factor: 1}}
+relay: {from: in, to: out}
+brokers: 2
+always: [each_input_is_output_once]
+finally: [every_input_is_output]
+expect: {broken: [each_input_is_output_once, every_input_is_output]}
+steps:
+  - crash: {broker: 2}
+  - clock.advance: 30s
+  - S.produce: {to: in-0, key: a, value: 1}
+  - S.produce: {to: in-0, key: b, value: 1}
+  - S.produce: {to: out-0, key: a, value: 1}
+    repeat: 2
+)");
+  CHECK(run(scenario).ok);
+}
+
+TEST_CASE("Input behind an open transaction has to be output too", "[tools][proof]") {
+  const Scenario scenario = parsed(R"(title: t
+topics: {in: {}, out: {}}
+finally: [every_input_is_output]
+relay: {from: in, to: out}
+expect: {broken: every_input_is_output}
+steps:
+  - S.init_producer_id: {transactional_id: x}
+  - S.produce: {to: in-0, key: a, value: 1}
+  - T.produce: {to: in-0, key: b, value: 1}
+)");
+  CHECK(run(scenario).ok);
 }
 
 TEST_CASE("Orders that differ only in a config or a producer id are different states",

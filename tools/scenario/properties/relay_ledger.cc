@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "minibroker/sim/world.h"
+
 namespace fencepost::scenario {
 
 using minibroker::BatchState;
@@ -20,7 +22,37 @@ std::string occurrences(int count, const std::set<std::string>& topics) {
   return (count == 1 ? "once" : std::to_string(count) + " times") + " in topic " + names;
 }
 
+// A partition without a leader shows no batches. Its longest replica still has them.
+PartitionState from_longest_replica(const minibroker::Cluster& cluster, PartitionState state) {
+  for (const int id : state.replicas) {
+    const auto& hosted = cluster.world().replicas(id).all();
+    const auto at = hosted.find({state.topic, state.index});
+    if (at == hosted.end() || at->second.log.log_end_offset() <= state.log_end_offset) continue;
+    state.log_end_offset = at->second.log.log_end_offset();
+    state.batches = at->second.log.summarize(minibroker::all_offsets);
+  }
+  return state;
+}
+
 }  // namespace
+
+std::vector<const BatchSummary*> RelayLedger::Log::take_decided(const PartitionState& partition) {
+  std::vector<const BatchSummary*> decided;
+  for (const BatchSummary& batch : appended.read(partition)) {
+    if (batch.state == BatchState::open) {
+      open[batch.producer_id].push_back(
+          static_cast<std::size_t>(&batch - partition.batches.data()));
+    } else if (batch.state == BatchState::commit_marker ||
+               batch.state == BatchState::abort_marker) {
+      for (const std::size_t index : open[batch.producer_id])
+        decided.push_back(&partition.batches[index]);
+      open.erase(batch.producer_id);
+    } else {
+      decided.push_back(&batch);
+    }
+  }
+  return decided;
+}
 
 bool RelayLedger::is_outdated(const StepFacts& facts) const {
   return std::ranges::any_of(logs_, [&](const auto& entry) {
@@ -30,10 +62,17 @@ bool RelayLedger::is_outdated(const StepFacts& facts) const {
 }
 
 void RelayLedger::observe(const StepFacts& facts) {
-  for (const PartitionState& it : facts.partitions)
-    // Without a leader the log is unknown, not empty.
-    if (it.leader_id < 0 && (relay_->from.contains(it.topic) || relay_->to.contains(it.topic)))
-      return;
+  const auto is_offline = [this](const PartitionState& it) {
+    return it.leader_id < 0 && (relay_->from.contains(it.topic) || relay_->to.contains(it.topic));
+  };
+  if (std::ranges::none_of(facts.partitions, is_offline)) return read_logs(facts);
+  std::vector<PartitionState> partitions = facts.partitions;
+  for (PartitionState& it : partitions)
+    if (is_offline(it)) it = from_longest_replica(facts.cluster, it);
+  read_logs({facts.cluster, facts.scenario, partitions, {}});
+}
+
+void RelayLedger::read_logs(const StepFacts& facts) {
   if (is_outdated(facts)) *this = RelayLedger(*relay_);
   for (const PartitionState& it : facts.partitions)
     if (relay_->from.contains(it.topic)) read_input(it);
@@ -51,14 +90,9 @@ void RelayLedger::observe(const StepFacts& facts) {
 
 void RelayLedger::read_input(const PartitionState& partition) {
   Log& log = logs_[{partition.topic, partition.index}];
-  // Not the last stable offset, which a new leader learns late.
-  std::int64_t end = minibroker::all_offsets;
-  const LogCursor::Batches rest = log.appended.unread(partition);
-  const auto open = std::ranges::find(rest, BatchState::open, &BatchSummary::state);
-  if (open != rest.end()) end = open->base_offset;
-  for (const BatchSummary& batch : log.appended.read(partition, end))
-    if (is_committed_data(batch))
-      for (const std::string& record : batch.records) count(record, &Counts::inputs);
+  for (const BatchSummary* batch : log.take_decided(partition))
+    if (is_committed_data(*batch))
+      for (const std::string& record : batch->records) count(record, &Counts::inputs);
 }
 
 void RelayLedger::read_consumed(const PartitionState& partition, std::int64_t end) {
@@ -81,23 +115,12 @@ void RelayLedger::read_output(const PartitionState& partition) {
   const auto add = [this](const BatchSummary& batch, int Counts::*what, int amount) {
     for (const std::string& record : batch.records) count(input_of(record), what, amount);
   };
-  const auto decide = [&add](const BatchSummary& batch) {
-    if (is_committed_data(batch))
-      add(batch, &Counts::committed, 1);
+  for (const BatchSummary& batch : log.appended.unread(partition)) add(batch, &Counts::written, 1);
+  for (const BatchSummary* batch : log.take_decided(partition)) {
+    if (is_committed_data(*batch))
+      add(*batch, &Counts::committed, 1);
     else
-      add(batch, &Counts::written, -1);
-  };
-  for (const BatchSummary& batch : log.appended.read(partition)) {
-    add(batch, &Counts::written, 1);
-    if (batch.state == BatchState::open)
-      log.open[batch.producer_id].push_back(
-          static_cast<std::size_t>(&batch - partition.batches.data()));
-    else
-      decide(batch);
-    if (batch.state != BatchState::commit_marker && batch.state != BatchState::abort_marker)
-      continue;
-    for (const std::size_t index : log.open[batch.producer_id]) decide(partition.batches[index]);
-    log.open.erase(batch.producer_id);
+      add(*batch, &Counts::written, -1);
   }
   for (const BatchSummary& batch : log.stable.read_stable(partition))
     if (is_committed_data(batch)) add(batch, &Counts::readable, 1);

@@ -36,9 +36,14 @@ class RelayLedger {
     LogCursor stable;
     std::map<std::int64_t, std::vector<std::size_t>> open;  // indexes of batches, by producer id
     std::int64_t consumed_end = 0;
+
+    // Reads on, and returns the batches whose outcome has become known.
+    std::vector<const minibroker::BatchSummary*> take_decided(
+        const minibroker::PartitionState& partition);
   };
 
   [[nodiscard]] bool is_outdated(const StepFacts& facts) const;
+  void read_logs(const StepFacts& facts);
   void read_input(const minibroker::PartitionState& partition);
   void read_consumed(const minibroker::PartitionState& partition, std::int64_t end);
   void read_output(const minibroker::PartitionState& partition);
