@@ -42,7 +42,7 @@ asio::awaitable<void> count(fencing::PartitionOwner& owner, client::ClusterClien
 }
 
 asio::awaitable<void> release(fencing::PartitionOwner& owner) {
-  co_await owner.release();  // NOLINT(clang-diagnostic-unused-result): as released
+  co_await owner.release();  // NOLINT(clang-diagnostic-unused-*): as released
 }
 
 int main(int, char** argv) {
@@ -55,10 +55,12 @@ int main(int, char** argv) {
   std::optional<client::GroupMembership> member;
   fencing::PartitionOwner owner(io.get_executor(), data, [&] { return member->metadata(); },
                                 {.group_id = "g", .input = {"in", 0}, .snapshots = {"state", 0}});
+  // NOLINTBEGIN(performance-unnecessary-value-param): as released
   member.emplace(group, client::GroupMembershipOptions{.member = {"g", {"in"}}},
                  client::RebalanceCallbacks{
                      [&](auto) { return count(owner, data, *member, exit_code); },
                      [&](auto) { return release(owner); }, [&](auto) { return owner.abandon(); }});
+  // NOLINTEND(performance-unnecessary-value-param)
   asio::co_spawn(io, member->run(), [&](const std::exception_ptr&, const Result<void>& ended) {
     if (!ended) std::cerr << ended.error().text << '\n';
     data.close(), group.close();
