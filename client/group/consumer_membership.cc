@@ -44,6 +44,7 @@ std::optional<Error> refusal_of(const MembershipState& state, const ConsumerStat
   if (!answer) return is_retriable(answer.error()) ? std::nullopt : std::optional(answer.error());
   const ErrorCode code = answer->error_code;
   const bool may_pass = code == ErrorCode::none || code == ErrorCode::unreleased_instance_id ||
+                        code == ErrorCode::fenced_member_epoch ||
                         consumer.member.is_evicted_by(code) || protocol::is_retriable(code);
   return may_pass ? std::nullopt : std::optional(refusal(state, "ConsumerGroupHeartbeat", code));
 }
@@ -108,6 +109,14 @@ asio::awaitable<void> leave(MembershipPointer state, ConsumerPointer consumer) {
   }
 }
 
+// Kafka 4.0 and 4.1 fence a joining member that they still know, until its session expires.
+asio::awaitable<void> leave_to_rejoin(MembershipPointer state, ConsumerPointer consumer) {
+  consumer->member.epoch = ConsumerMember::leaving_epoch;
+  co_await beat_once(state, consumer);
+  state->show_nothing();
+  consumer->member.reset();
+}
+
 // Heartbeats, and what they ask for, until stop(). Errors: refused for good.
 Task<void> take_part(MembershipPointer state, ConsumerPointer consumer) {
   while (!state->is_stopping) {
@@ -119,6 +128,8 @@ Task<void> take_part(MembershipPointer state, ConsumerPointer consumer) {
       continue;
     }
     if (consumer->answer != ErrorCode::none) {
+      if (consumer->answer == ErrorCode::fenced_member_epoch)
+        co_await leave_to_rejoin(state, consumer);
       co_await pause(state, state->options.retry_backoff);
       continue;
     }

@@ -21,6 +21,14 @@ TEST_CASE("A user's fold is simulated, with the same report for any number of jo
   CHECK(to_string(simulate(options)) == to_string(report));
 }
 
+TEST_CASE("A worker does not exit when Kafka 4.0 or 4.1 fences its rejoin", "[simulation]") {
+  SimulationOptions options{.runs = 1};
+  options.seed = GENERATE(68021U, 77235U);
+  const SimulationReport report = simulate(options);
+  INFO(to_string(report));
+  CHECK(report.ok());
+}
+
 TEST_CASE("A fold with hidden state fails, and needs no fault for it", "[simulation]") {
   SimulationOptions options;
   int calls = 0;
