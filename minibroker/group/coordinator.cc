@@ -19,9 +19,9 @@ using protocol::ErrorCode;
 namespace {
 
 // One overload set, so that a write's reason selects the part that started the write.
-struct WriteOwners : ClassicGroups, ConsumerGroups, OffsetKeeper, GroupAdmin {
-  using ClassicGroups::finish;
-  using ConsumerGroups::finish;
+struct WriteOwners : ClassicGroupService, ConsumerGroupService, OffsetKeeper, GroupAdmin {
+  using ClassicGroupService::finish;
+  using ConsumerGroupService::finish;
   using GroupAdmin::finish;
   using OffsetKeeper::finish;
 };
@@ -49,13 +49,13 @@ void GroupCoordinator::load(std::int32_t partition, const std::vector<ReplayedBa
     shard.next_expiration_check = now + store_.settings.offsets_retention_check_interval;
   for (auto& [group_id, group] : shard.groups) {
     if (group.consumer.has_value()) {
-      ConsumerGroups(store_).resume_timers(group, now);
+      ConsumerGroupService(store_).resume_timers(group, now);
       continue;
     }
     // The limit may have been lowered since.
     const std::size_t size_max = static_cast<std::size_t>(store_.settings.max_size);
     if (group.classic.members().size() > size_max)
-      ClassicGroups(store_).prepare_rebalance(group, now);
+      ClassicGroupService(store_).prepare_rebalance(group, now);
   }
 }
 
@@ -65,7 +65,7 @@ void GroupCoordinator::unload(std::int32_t partition, Instant now) {
   Shard shard = std::move(found->second);
   store_.shards.erase(found);
   for (auto& [group_id, group] : shard.groups)
-    ClassicGroups(store_).answer_waiting_members(group.classic, ErrorCode::not_coordinator);
+    ClassicGroupService(store_).answer_waiting_members(group.classic, ErrorCode::not_coordinator);
   std::vector<std::uint64_t> abandoned;
   for (const auto& [id, pending] : store_.pending_writes)
     if (pending.partition == partition) abandoned.push_back(id);
@@ -84,8 +84,8 @@ void GroupCoordinator::on_log_write(const LogWriteOutcome& outcome, Instant now)
 
 void GroupCoordinator::report_outcome(PendingWrite& pending, const LogWriteOutcome& outcome,
                                       Instant now) {
-  WriteOwners owners{ClassicGroups(store_), ConsumerGroups(store_), OffsetKeeper(store_),
-                     GroupAdmin(store_)};
+  WriteOwners owners{ClassicGroupService(store_), ConsumerGroupService(store_),
+                     OffsetKeeper(store_), GroupAdmin(store_)};
   std::visit([&](auto& reason) { owners.finish(pending, reason, outcome, now); }, pending.reason);
 }
 
@@ -93,7 +93,7 @@ void GroupCoordinator::finish_write(std::uint64_t id, PendingWrite pending,
                                     const LogWriteOutcome& outcome, Instant now) {
   report_outcome(pending, outcome, now);
   for (const auto& [answer, deadline] : pending.held_answers)
-    ConsumerGroups(store_).send_answer(
+    ConsumerGroupService(store_).send_answer(
         outcome.error == ErrorCode::none ? answer : failed(answer, outcome.error));
   std::vector<WaitingFetch> ready;
   for (WaitingFetch& it : store_.waiting_fetches) {

@@ -3,8 +3,8 @@
 // wants (answers, log writes) is collected and taken. Which check answers first is the contract.
 //
 //   store.*, shard.h   the state that all parts share
-//   classic/           ClassicGroups: the classic protocol
-//   consumer/          ConsumerGroups: the consumer protocol (KIP-848)
+//   classic/           ClassicGroupService: the classic protocol
+//   consumer/          ConsumerGroupService: the consumer protocol (KIP-848)
 //   offsets/           OffsetKeeper: committed and staged offsets
 //   admin.h            GroupAdmin: describe, list and delete
 //   group_log.*        the records of __consumer_offsets; replay.* reads them back

@@ -56,9 +56,9 @@ void GroupCoordinator::advance_to(Instant now) {
     for (auto& [partition, shard] : store_.shards) {
       for (auto& [group_id, group] : shard.groups) {
         if (group.consumer.has_value())
-          ConsumerGroups(store_).expire_consumer_group(group, *due);
+          ConsumerGroupService(store_).expire_consumer_group(group, *due);
         else
-          ClassicGroups(store_).expire(group, *due);
+          ClassicGroupService(store_).expire(group, *due);
       }
       if (is_due(shard.next_expiration_check, *due))
         OffsetKeeper(store_).expire_offsets(partition, shard, *due);
@@ -72,10 +72,10 @@ bool GroupCoordinator::expire_member(const std::string& group_id, const std::str
   Group* group = store_.find_group(group_id);
   if (group == nullptr) return false;
   if (!group->consumer.has_value())
-    return ClassicGroups(store_).expire_member(*group, member_id, now);
+    return ClassicGroupService(store_).expire_member(*group, member_id, now);
   const ConsumerMember* member = group->consumer->find_member(member_id);
   if (member == nullptr) return false;
-  ConsumerGroups(store_).fence_members(group_id, {*member}, {}, now);
+  ConsumerGroupService(store_).fence_members(group_id, {*member}, {}, now);
   return true;
 }
 
@@ -85,7 +85,7 @@ void GroupCoordinator::expire_answers(Instant now) {
     if (is_due(pending.answer_deadline, now)) late_writes.push_back(id);
     for (const HeldAnswer& it : pending.held_answers)
       if (it.deadline <= now)
-        ConsumerGroups(store_).send_answer(failed(it.answer, ErrorCode::request_timed_out));
+        ConsumerGroupService(store_).send_answer(failed(it.answer, ErrorCode::request_timed_out));
     std::erase_if(pending.held_answers, [&](const HeldAnswer& it) { return it.deadline <= now; });
   }
   for (std::uint64_t id : late_writes) {

@@ -9,22 +9,22 @@ namespace fencepost::minibroker {
 
 void GroupCoordinator::join_group(const RequestContext& context,
                                   const protocol::JoinGroupRequest& request, Instant now) {
-  ClassicGroups(store_).join_group(context, request, now);
+  ClassicGroupService(store_).join_group(context, request, now);
 }
 
 void GroupCoordinator::sync_group(const RequestContext& context,
                                   const protocol::SyncGroupRequest& request, Instant now) {
-  ClassicGroups(store_).sync_group(context, request, now);
+  ClassicGroupService(store_).sync_group(context, request, now);
 }
 
 void GroupCoordinator::heartbeat(const RequestContext& context,
                                  const protocol::HeartbeatRequest& request, Instant now) {
-  ClassicGroups(store_).heartbeat(context, request, now);
+  ClassicGroupService(store_).heartbeat(context, request, now);
 }
 
 void GroupCoordinator::leave_group(const RequestContext& context,
                                    const protocol::LeaveGroupRequest& request, Instant now) {
-  ClassicGroups(store_).leave_group(context, request, now);
+  ClassicGroupService(store_).leave_group(context, request, now);
 }
 
 void GroupCoordinator::offset_commit(const RequestContext& context,
@@ -56,13 +56,13 @@ void GroupCoordinator::offset_delete(const RequestContext& context,
 void GroupCoordinator::consumer_group_heartbeat(
     const RequestContext& context, const protocol::ConsumerGroupHeartbeatRequest& request,
     Instant now) {
-  ConsumerGroups(store_).consumer_group_heartbeat(context, request, now);
+  ConsumerGroupService(store_).consumer_group_heartbeat(context, request, now);
 }
 
 void GroupCoordinator::consumer_group_describe(
     const RequestContext& context, const protocol::ConsumerGroupDescribeRequest& request,
     protocol::ConsumerGroupDescribeResponse refused) {
-  ConsumerGroups(store_).consumer_group_describe(context, request, std::move(refused));
+  ConsumerGroupService(store_).consumer_group_describe(context, request, std::move(refused));
 }
 
 void GroupCoordinator::describe_groups(const RequestContext& context,

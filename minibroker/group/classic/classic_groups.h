@@ -1,5 +1,5 @@
 // The classic group protocol: JoinGroup, SyncGroup, Heartbeat, LeaveGroup and their timeouts.
-// Requests for a group that uses the consumer protocol go on to ConsumerGroups.
+// Requests for a group that uses the consumer protocol go on to ConsumerGroupService.
 #pragma once
 
 #include "minibroker/group/store.h"
@@ -7,9 +7,9 @@
 
 namespace fencepost::minibroker {
 
-class ClassicGroups {
+class ClassicGroupService {
  public:
-  explicit ClassicGroups(GroupStore& store) : store_(store) {}
+  explicit ClassicGroupService(GroupStore& store) : store_(store) {}
 
   // Requests, as GroupCoordinator describes them.
   void join_group(const RequestContext&, const protocol::JoinGroupRequest&, Instant now);

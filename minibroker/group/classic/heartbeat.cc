@@ -6,15 +6,15 @@ namespace fencepost::minibroker {
 
 using protocol::ErrorCode;
 
-void ClassicGroups::heartbeat(const RequestContext& context,
-                              const protocol::HeartbeatRequest& request, Instant now) {
+void ClassicGroupService::heartbeat(const RequestContext& context,
+                                    const protocol::HeartbeatRequest& request, Instant now) {
   protocol::HeartbeatResponse response;
   response.error_code = beat(store_.find_group(request.group_id), request, now);
   store_.reply(context, response);
 }
 
-ErrorCode ClassicGroups::beat(Group* group, const protocol::HeartbeatRequest& request,
-                              Instant now) {
+ErrorCode ClassicGroupService::beat(Group* group, const protocol::HeartbeatRequest& request,
+                                    Instant now) {
   if (request.group_id.empty()) return ErrorCode::invalid_group_id;
   const ErrorCode available = store_.availability(request.group_id);
   // Nobody's session is counted while the coordinator loads: the member may go on.
@@ -22,7 +22,7 @@ ErrorCode ClassicGroups::beat(Group* group, const protocol::HeartbeatRequest& re
   if (available != ErrorCode::none) return available;
   if (group == nullptr) return ErrorCode::unknown_member_id;
   if (group->consumer.has_value())
-    return ConsumerGroups(store_).beat_classic_member(*group, request, now);
+    return ConsumerGroupService(store_).beat_classic_member(*group, request, now);
   ClassicGroup& classic = group->classic;
   const ErrorCode member =
       classic.check_member(request.member_id, request.group_instance_id, store_.era);

@@ -62,17 +62,17 @@ JoinGroupResponse joined(const ClassicGroup& group, const std::string& member_id
 
 }  // namespace
 
-void ClassicGroups::join_group(const RequestContext& context, const JoinGroupRequest& request,
-                               Instant now) {
+void ClassicGroupService::join_group(const RequestContext& context, const JoinGroupRequest& request,
+                                     Instant now) {
   const ErrorCode error = check_join(request);
   if (error != ErrorCode::none) return refuse_join(context, request.member_id, error);
   Group* known = store_.find_group(request.group_id);
   if (known != nullptr && known->consumer.has_value()) {
     if (!known->consumer->is_empty())
-      return ConsumerGroups(store_).join_consumer_group(*known, context, request, now);
+      return ConsumerGroupService(store_).join_consumer_group(*known, context, request, now);
     if (!request.member_id.empty())
       return refuse_join(context, request.member_id, ErrorCode::unknown_member_id);
-    ConsumerGroups(store_).end_empty_consumer_group(*known, now);
+    ConsumerGroupService(store_).end_empty_consumer_group(*known, now);
     known = nullptr;
   }
   const bool is_new_group = known == nullptr;
@@ -93,7 +93,7 @@ void ClassicGroups::join_group(const RequestContext& context, const JoinGroupReq
                  {new_group_record(group.classic, now)}, now);
 }
 
-ErrorCode ClassicGroups::check_join(const JoinGroupRequest& request) const {
+ErrorCode ClassicGroupService::check_join(const JoinGroupRequest& request) const {
   if (request.group_id.empty()) return ErrorCode::invalid_group_id;
   const Duration session_timeout = milliseconds(request.session_timeout_ms);
   const bool is_in_range = session_timeout >= store_.settings.min_session_timeout &&
@@ -104,7 +104,7 @@ ErrorCode ClassicGroups::check_join(const JoinGroupRequest& request) const {
   return available != ErrorCode::none ? available : range;
 }
 
-bool ClassicGroups::accepts(const ClassicGroup& group, const std::string& member_id) const {
+bool ClassicGroupService::accepts(const ClassicGroup& group, const std::string& member_id) const {
   const std::size_t size_max = static_cast<std::size_t>(store_.settings.max_size);
   const ClassicMember* member = group.find_member(member_id);
   switch (group.state()) {
@@ -121,8 +121,8 @@ bool ClassicGroups::accepts(const ClassicGroup& group, const std::string& member
   return false;
 }
 
-void ClassicGroups::join_new_member(Group& group, const RequestContext& context,
-                                    const JoinGroupRequest& request, Instant now) {
+void ClassicGroupService::join_new_member(Group& group, const RequestContext& context,
+                                          const JoinGroupRequest& request, Instant now) {
   ClassicGroup& classic = group.classic;
   ClassicMember member = make_member(context, request, "");
   if (!classic.supports_protocols(request.protocol_type, member.protocols))
@@ -140,8 +140,8 @@ void ClassicGroups::join_new_member(Group& group, const RequestContext& context,
   refuse_join(context, member.member_id, ErrorCode::member_id_required);
 }
 
-void ClassicGroups::join_known_member(Group& group, const RequestContext& context,
-                                      const JoinGroupRequest& request, Instant now) {
+void ClassicGroupService::join_known_member(Group& group, const RequestContext& context,
+                                            const JoinGroupRequest& request, Instant now) {
   ClassicGroup& classic = group.classic;
   ClassicMember joining = make_member(context, request, request.member_id);
   if (!classic.supports_protocols(request.protocol_type, joining.protocols))
@@ -173,9 +173,9 @@ void ClassicGroups::join_known_member(Group& group, const RequestContext& contex
   rejoin_member(group, member, context, request, now);
 }
 
-void ClassicGroups::rejoin_member(Group& group, ClassicMember& member,
-                                  const RequestContext& context, const JoinGroupRequest& request,
-                                  Instant now) {
+void ClassicGroupService::rejoin_member(Group& group, ClassicMember& member,
+                                        const RequestContext& context,
+                                        const JoinGroupRequest& request, Instant now) {
   const ClassicMember update = make_member(context, request, member.member_id);
   member.protocols = update.protocols;
   member.session_timeout = update.session_timeout;
@@ -184,8 +184,8 @@ void ClassicGroups::rejoin_member(Group& group, ClassicMember& member,
   prepare_rebalance_or_complete_join(group, now);
 }
 
-void ClassicGroups::add_member(Group& group, ClassicMember member, const std::string& protocol_type,
-                               Instant now) {
+void ClassicGroupService::add_member(Group& group, ClassicMember member,
+                                     const std::string& protocol_type, Instant now) {
   member.is_new = true;
   member.session_deadline = now + new_join_timeout;
   group.classic.add_member(std::move(member), protocol_type);
@@ -194,8 +194,8 @@ void ClassicGroups::add_member(Group& group, ClassicMember member, const std::st
   prepare_rebalance_or_complete_join(group, now);
 }
 
-void ClassicGroups::replace_static_member(Group& group, ClassicMember& member,
-                                          ClassicMember replacement, Instant now) {
+void ClassicGroupService::replace_static_member(Group& group, ClassicMember& member,
+                                                ClassicMember replacement, Instant now) {
   ClassicGroup& classic = group.classic;
   const ClassicMember before = member;
   const std::optional<std::string> leader_before = classic.leader();
@@ -234,8 +234,8 @@ void ClassicGroups::replace_static_member(Group& group, ClassicMember& member,
       {record_before ? *record_before : group_record(classic, assignments_of(classic), now)}, now);
 }
 
-void ClassicGroups::finish(const PendingWrite& pending, StaticMemberRenamed& reason,
-                           const LogWriteOutcome& outcome, Instant now) {
+void ClassicGroupService::finish(const PendingWrite& pending, StaticMemberRenamed& reason,
+                                 const LogWriteOutcome& outcome, Instant now) {
   if (pending.is_answered) return;  // the name was taken back then
   Group* group = store_.find_group(pending.group_id);
   if (group == nullptr) return refuse_join(reason.request, "", ErrorCode::not_coordinator);
@@ -265,8 +265,8 @@ void ClassicGroups::finish(const PendingWrite& pending, StaticMemberRenamed& rea
   store_.reply(reason.request, response);
 }
 
-void ClassicGroups::finish(const PendingWrite& pending, GroupCreated&,
-                           const LogWriteOutcome& outcome, Instant) {
+void ClassicGroupService::finish(const PendingWrite& pending, GroupCreated&,
+                                 const LogWriteOutcome& outcome, Instant) {
   if (outcome.error == ErrorCode::none || is_still_in_log(outcome.error)) return;
   Group* group = store_.find_group(pending.group_id);
   if (group == nullptr) return;
@@ -277,7 +277,7 @@ void ClassicGroups::finish(const PendingWrite& pending, GroupCreated&,
   store_.forget_if_unused(pending.group_id);
 }
 
-std::string ClassicGroups::new_member_id(const std::string& prefix) {
+std::string ClassicGroupService::new_member_id(const std::string& prefix) {
   // A random UUID (version 4) in Java's form.
   std::uint64_t high = (store_.random.next() & ~std::uint64_t{0xf000}) | 0x4000;
   std::uint64_t low = (store_.random.next() & 0x3fffffffffffffffU) | 0x8000000000000000U;
@@ -294,8 +294,8 @@ std::string ClassicGroups::new_member_id(const std::string& prefix) {
   return prefix.substr(0, prefix_bytes_max) + "-" + text;
 }
 
-void ClassicGroups::refuse_join(const RequestContext& context, const std::string& member_id,
-                                ErrorCode error) {
+void ClassicGroupService::refuse_join(const RequestContext& context, const std::string& member_id,
+                                      ErrorCode error) {
   JoinGroupResponse response;
   response.error_code = error;
   response.member_id = member_id;
@@ -304,8 +304,8 @@ void ClassicGroups::refuse_join(const RequestContext& context, const std::string
   store_.reply(context, response);
 }
 
-void ClassicGroups::answer_join(const ClassicGroup& group, const RequestContext& context,
-                                const std::string& member_id) {
+void ClassicGroupService::answer_join(const ClassicGroup& group, const RequestContext& context,
+                                      const std::string& member_id) {
   JoinGroupResponse response = joined(group, member_id);
   if (group.is_leader(member_id) && !group.is_in(ClassicGroupState::stable))
     response.members = members_for_leader(group);

@@ -21,8 +21,8 @@ LeaveGroupResponse::MemberResponse answer_for(const LeaveGroupRequest::MemberIde
 
 }  // namespace
 
-void ClassicGroups::leave_group(const RequestContext& context, const LeaveGroupRequest& request,
-                                Instant now) {
+void ClassicGroupService::leave_group(const RequestContext& context,
+                                      const LeaveGroupRequest& request, Instant now) {
   std::vector<LeaveGroupRequest::MemberIdentity> members = request.members;
   if (context.api_version < first_leave_version_with_members) {
     members.resize(1);
@@ -31,7 +31,8 @@ void ClassicGroups::leave_group(const RequestContext& context, const LeaveGroupR
   Group* group = store_.find_group(request.group_id);
   const bool is_led = store_.availability(request.group_id) == ErrorCode::none;
   if (is_led && group != nullptr && group->consumer.has_value())
-    return ConsumerGroups(store_).leave_consumer_group_as_classic(*group, context, members, now);
+    return ConsumerGroupService(store_).leave_consumer_group_as_classic(*group, context, members,
+                                                                        now);
   LeaveGroupResponse response;
   response.error_code = request.group_id.empty() ? ErrorCode::invalid_group_id
                                                  : store_.availability(request.group_id);
@@ -60,8 +61,8 @@ void ClassicGroups::leave_group(const RequestContext& context, const LeaveGroupR
   store_.reply(context, response);
 }
 
-ErrorCode ClassicGroups::leave_member(Group& group,
-                                      const LeaveGroupRequest::MemberIdentity& member) {
+ErrorCode ClassicGroupService::leave_member(Group& group,
+                                            const LeaveGroupRequest::MemberIdentity& member) {
   ClassicGroup& classic = group.classic;
   if (member.member_id.empty()) {
     // An administrator knows the instance id only.

@@ -9,7 +9,7 @@ namespace fencepost::minibroker {
 
 using protocol::ErrorCode;
 
-void ClassicGroups::prepare_rebalance(Group& group, Instant now) {
+void ClassicGroupService::prepare_rebalance(Group& group, Instant now) {
   ClassicGroup& classic = group.classic;
   if (classic.is_in(ClassicGroupState::completing_rebalance)) {
     for (ClassicMember& it : classic.members()) it.assignment = {};
@@ -34,7 +34,7 @@ void ClassicGroups::prepare_rebalance(Group& group, Instant now) {
   }
 }
 
-void ClassicGroups::prepare_rebalance_or_complete_join(Group& group, Instant now) {
+void ClassicGroupService::prepare_rebalance_or_complete_join(Group& group, Instant now) {
   if (group.classic.can_rebalance()) {
     prepare_rebalance(group, now);
   } else {
@@ -42,14 +42,14 @@ void ClassicGroups::prepare_rebalance_or_complete_join(Group& group, Instant now
   }
 }
 
-void ClassicGroups::maybe_complete_join(Group& group, Instant now) {
+void ClassicGroupService::maybe_complete_join(Group& group, Instant now) {
   // The first round of a group always takes its whole delay.
   if (group.classic.is_in(ClassicGroupState::preparing_rebalance) &&
       !group.classic.initial_delay_left.has_value() && group.classic.have_all_joined())
     complete_join(group, now);
 }
 
-void ClassicGroups::end_initial_delay(Group& group, Instant now) {
+void ClassicGroupService::end_initial_delay(Group& group, Instant now) {
   ClassicGroup& classic = group.classic;
   CHECK(classic.initial_delay_left.has_value());
   const Duration left = *classic.initial_delay_left;
@@ -63,7 +63,7 @@ void ClassicGroups::end_initial_delay(Group& group, Instant now) {
   classic.join_deadline = now + delay;
 }
 
-void ClassicGroups::complete_join(Group& group, Instant now) {
+void ClassicGroupService::complete_join(Group& group, Instant now) {
   ClassicGroup& classic = group.classic;
   classic.join_deadline.reset();
   // Static members keep their place: they are expected to come back within the session timeout.
@@ -95,13 +95,13 @@ void ClassicGroups::complete_join(Group& group, Instant now) {
   classic.sync_deadline = now + classic.rebalance_timeout();
 }
 
-void ClassicGroups::finish(const PendingWrite&, EmptyGenerationWritten&, const LogWriteOutcome&,
-                           Instant) {
+void ClassicGroupService::finish(const PendingWrite&, EmptyGenerationWritten&,
+                                 const LogWriteOutcome&, Instant) {
   // Nobody waits. If it failed, the log holds the generation before, whose members are gone: they
   // expire after a fail-over.
 }
 
-void ClassicGroups::remove_member(Group& group, const std::string& member_id) {
+void ClassicGroupService::remove_member(Group& group, const std::string& member_id) {
   ClassicMember* member = group.classic.find_member(member_id);
   CHECK(member != nullptr);
   // A client that still listens joins again. One that waits for its assignment is never answered,
@@ -112,7 +112,7 @@ void ClassicGroups::remove_member(Group& group, const std::string& member_id) {
   group.classic.remove_member(member_id);
 }
 
-void ClassicGroups::reset_session(ClassicMember& member, Instant now) {
+void ClassicGroupService::reset_session(ClassicMember& member, Instant now) {
   member.session_deadline = now + member.session_timeout;
 }
 

@@ -20,12 +20,12 @@ bool differs(const std::optional<std::string>& given, const std::optional<std::s
 
 }  // namespace
 
-void ClassicGroups::sync_group(const RequestContext& context, const SyncGroupRequest& request,
-                               Instant now) {
+void ClassicGroupService::sync_group(const RequestContext& context, const SyncGroupRequest& request,
+                                     Instant now) {
   Group* group = store_.find_group(request.group_id);
   const bool is_led = store_.availability(request.group_id) == ErrorCode::none;
   if (is_led && group != nullptr && group->consumer.has_value() && !group->consumer->is_empty())
-    return ConsumerGroups(store_).sync_consumer_group(*group, context, request, now);
+    return ConsumerGroupService(store_).sync_consumer_group(*group, context, request, now);
   const ErrorCode error = check_sync(group, request);
   if (error != ErrorCode::none) {
     SyncGroupResponse response;
@@ -45,7 +45,8 @@ void ClassicGroups::sync_group(const RequestContext& context, const SyncGroupReq
   if (!store_.era.has_new_group_coordinator) reset_session(member, now);
 }
 
-ErrorCode ClassicGroups::check_sync(const Group* group, const SyncGroupRequest& request) const {
+ErrorCode ClassicGroupService::check_sync(const Group* group,
+                                          const SyncGroupRequest& request) const {
   if (request.group_id.empty()) return ErrorCode::invalid_group_id;
   const ErrorCode available = store_.availability(request.group_id);
   // The old coordinator sends its members into a rebalance, which finds it loaded.
@@ -73,7 +74,8 @@ ErrorCode ClassicGroups::check_sync(const Group* group, const SyncGroupRequest& 
   return ErrorCode::none;
 }
 
-void ClassicGroups::write_assignment(Group& group, const SyncGroupRequest& request, Instant now) {
+void ClassicGroupService::write_assignment(Group& group, const SyncGroupRequest& request,
+                                           Instant now) {
   AssignmentWritten reason;
   reason.generation = request.generation_id;
   // A member that the leader left out has nothing to do.
@@ -87,8 +89,8 @@ void ClassicGroups::write_assignment(Group& group, const SyncGroupRequest& reque
                {std::move(record)}, now);
 }
 
-void ClassicGroups::finish(const PendingWrite& pending, AssignmentWritten& reason,
-                           const LogWriteOutcome& outcome, Instant now) {
+void ClassicGroupService::finish(const PendingWrite& pending, AssignmentWritten& reason,
+                                 const LogWriteOutcome& outcome, Instant now) {
   Group* group = store_.find_group(pending.group_id);
   if (group == nullptr || pending.is_answered) return;
   ClassicGroup& classic = group->classic;
@@ -106,8 +108,8 @@ void ClassicGroups::finish(const PendingWrite& pending, AssignmentWritten& reaso
   classic.transition_to(ClassicGroupState::stable, now);
 }
 
-void ClassicGroups::answer_sync(const ClassicGroup& group, const RequestContext& context,
-                                ErrorCode error, const SharedBytes& assignment) {
+void ClassicGroupService::answer_sync(const ClassicGroup& group, const RequestContext& context,
+                                      ErrorCode error, const SharedBytes& assignment) {
   SyncGroupResponse response;
   response.error_code = error;
   response.assignment = assignment;
@@ -118,7 +120,7 @@ void ClassicGroups::answer_sync(const ClassicGroup& group, const RequestContext&
   store_.reply(context, response);
 }
 
-void ClassicGroups::answer_waiting_syncs(ClassicGroup& group, ErrorCode error, Instant now) {
+void ClassicGroupService::answer_waiting_syncs(ClassicGroup& group, ErrorCode error, Instant now) {
   for (ClassicMember& it : group.members()) {
     if (!it.waiting_sync.has_value()) continue;
     answer_sync(group, *it.waiting_sync, error, it.assignment);
@@ -127,7 +129,7 @@ void ClassicGroups::answer_waiting_syncs(ClassicGroup& group, ErrorCode error, I
   }
 }
 
-void ClassicGroups::answer_waiting_members(ClassicGroup& group, ErrorCode error) {
+void ClassicGroupService::answer_waiting_members(ClassicGroup& group, ErrorCode error) {
   for (ClassicMember& it : group.members()) {
     if (it.waiting_join.has_value()) refuse_join(*it.waiting_join, it.member_id, error);
     if (it.waiting_sync.has_value()) answer_sync(group, *it.waiting_sync, error, {});
@@ -136,7 +138,7 @@ void ClassicGroups::answer_waiting_members(ClassicGroup& group, ErrorCode error)
   }
 }
 
-void ClassicGroups::member_has_synced(ClassicGroup& group, const std::string& member_id) {
+void ClassicGroupService::member_has_synced(ClassicGroup& group, const std::string& member_id) {
   group.pending_sync_members.erase(member_id);
   if (group.pending_sync_members.empty()) group.sync_deadline.reset();
 }

@@ -13,7 +13,7 @@ bool can_time_out(const ClassicMember& member) {
 
 }  // namespace
 
-void ClassicGroups::expire(Group& group, Instant now) {
+void ClassicGroupService::expire(Group& group, Instant now) {
   expire_members(group, now);
   if (is_due(group.classic.sync_deadline, now)) expire_sync(group, now);
   if (!is_due(group.classic.join_deadline, now)) return;
@@ -24,7 +24,7 @@ void ClassicGroups::expire(Group& group, Instant now) {
   }
 }
 
-void ClassicGroups::expire_members(Group& group, Instant now) {
+void ClassicGroupService::expire_members(Group& group, Instant now) {
   ClassicGroup& classic = group.classic;
   // When the last one that a round waited for expires, the new coordinator ends it, even a first
   // one; the old one waits out the delay of that.
@@ -56,7 +56,7 @@ void ClassicGroups::expire_members(Group& group, Instant now) {
   }
 }
 
-void ClassicGroups::expire_sync(Group& group, Instant now) {
+void ClassicGroupService::expire_sync(Group& group, Instant now) {
   ClassicGroup& classic = group.classic;
   classic.sync_deadline.reset();
   // A member that took its place in the round and never asked for its assignment.
@@ -67,7 +67,7 @@ void ClassicGroups::expire_sync(Group& group, Instant now) {
   prepare_rebalance_or_complete_join(group, now);
 }
 
-bool ClassicGroups::expire_member(Group& group, const std::string& member_id, Instant now) {
+bool ClassicGroupService::expire_member(Group& group, const std::string& member_id, Instant now) {
   ClassicMember* member = group.classic.find_member(member_id);
   if (member == nullptr || !can_time_out(*member)) return false;
   member->session_deadline = now;

@@ -57,10 +57,11 @@ ConsumerMember updated(const ConsumerMember& member, const JoinGroupRequest& req
 
 }  // namespace
 
-void ConsumerGroups::join_consumer_group(Group& group, const RequestContext& context,
-                                         const JoinGroupRequest& request, Instant now) {
+void ConsumerGroupService::join_consumer_group(Group& group, const RequestContext& context,
+                                               const JoinGroupRequest& request, Instant now) {
   if (store_.settings.consumer.migration_policy == MigrationPolicy::disabled)
-    return ClassicGroups(store_).refuse_join(context, "", ErrorCode::inconsistent_group_protocol);
+    return ClassicGroupService(store_).refuse_join(context, "",
+                                                   ErrorCode::inconsistent_group_protocol);
   const bool is_unknown = request.member_id.empty();
   const std::string member_id = is_unknown ? new_uuid() : request.member_id;
   ConsumerStep step = begin_step(*group.consumer, now);
@@ -70,19 +71,21 @@ void ConsumerGroups::join_consumer_group(Group& group, const RequestContext& con
   if (!group.consumer->supports_classic_protocols(request.protocol_type, names))
     step.refuse(ErrorCode::inconsistent_group_protocol, "");
   if (step.refusal.has_value())
-    return ClassicGroups(store_).refuse_join(context, "", step.refusal->error);
+    return ClassicGroupService(store_).refuse_join(context, "", step.refusal->error);
   if (is_unknown && !request.group_instance_id.has_value() &&
       context.api_version >= first_version_with_known_member_id)
-    return ClassicGroups(store_).refuse_join(context, member_id, ErrorCode::member_id_required);
+    return ClassicGroupService(store_).refuse_join(context, member_id,
+                                                   ErrorCode::member_id_required);
 
   const bool may_join = !request.group_instance_id.has_value() || is_unknown;
   const ConsumerMember before = step.find_or_create(
       {member_id, -1, request.group_instance_id, may_join, true}, OwnedPartitions{});
   if (step.refusal.has_value())
-    return ClassicGroups(store_).refuse_join(context, "", step.refusal->error);
+    return ClassicGroupService(store_).refuse_join(context, "", step.refusal->error);
   const auto subscription = embedded_subscription(request.protocols.front().metadata);
   if (!subscription.has_value())
-    return ClassicGroups(store_).refuse_join(context, "", ErrorCode::inconsistent_group_protocol);
+    return ClassicGroupService(store_).refuse_join(context, "",
+                                                   ErrorCode::inconsistent_group_protocol);
   ConsumerMember after = updated(before, request, *subscription, context);
   const bool has_names_changed = step.update_subscription(before, after);
   const bool has_changed = step.update_regex(before, after, is_resolving(request.group_id)) !=
@@ -119,8 +122,8 @@ void ConsumerGroups::join_consumer_group(Group& group, const RequestContext& con
   finish_step(request.group_id, step, {}, {context, response}, now);
 }
 
-void ConsumerGroups::sync_consumer_group(Group& group, const RequestContext& context,
-                                         const SyncGroupRequest& request, Instant now) {
+void ConsumerGroupService::sync_consumer_group(Group& group, const RequestContext& context,
+                                               const SyncGroupRequest& request, Instant now) {
   const ConsumerGroup& consumer = *group.consumer;
   const auto refuse = [&](ErrorCode error) {
     protocol::SyncGroupResponse response;
@@ -153,9 +156,9 @@ void ConsumerGroups::sync_consumer_group(Group& group, const RequestContext& con
   answer_after_writes(store_.partition_of(request.group_id), {context, response}, now);
 }
 
-ErrorCode ConsumerGroups::beat_classic_member(Group& group,
-                                              const protocol::HeartbeatRequest& request,
-                                              Instant now) {
+ErrorCode ConsumerGroupService::beat_classic_member(Group& group,
+                                                    const protocol::HeartbeatRequest& request,
+                                                    Instant now) {
   const ConsumerGroup& consumer = *group.consumer;
   const ConsumerMember* member = nullptr;
   const ErrorCode error =
@@ -173,7 +176,7 @@ ErrorCode ConsumerGroups::beat_classic_member(Group& group,
   return ErrorCode::rebalance_in_progress;
 }
 
-void ConsumerGroups::end_empty_consumer_group(Group& group, Instant now) {
+void ConsumerGroupService::end_empty_consumer_group(Group& group, Instant now) {
   const std::string group_id = group.consumer->group_id();
   GroupSnapshot before = store_.snapshot(group_id);
   std::vector<ConsumerChange> changes;
@@ -186,12 +189,13 @@ void ConsumerGroups::end_empty_consumer_group(Group& group, Instant now) {
   write_step(group_id, std::move(before), std::move(records), {}, now);
 }
 
-void ConsumerGroups::start_join_timer(Group& group, const ConsumerMember& member, Instant now) {
+void ConsumerGroupService::start_join_timer(Group& group, const ConsumerMember& member,
+                                            Instant now) {
   set_timer(group, {member.member_id, MemberTimer::join,
                     now + milliseconds(member.rebalance_timeout_ms), true});
 }
 
-void ConsumerGroups::leave_consumer_group_as_classic(
+void ConsumerGroupService::leave_consumer_group_as_classic(
     Group& group, const RequestContext& context,
     const std::vector<LeaveGroupRequest::MemberIdentity>& members, Instant now) {
   std::vector<ConsumerMember> leaving;

@@ -51,7 +51,7 @@ ConsumerGroupDescribeResponse::Member described_member(const ConsumerGroup& grou
 
 }  // namespace
 
-const std::optional<ConsumerGroup>* ConsumerGroups::committed_consumer_group(
+const std::optional<ConsumerGroup>* ConsumerGroupService::committed_consumer_group(
     const std::string& group_id) const {
   for (const auto& [id, pending] : store_.pending_writes) {
     if (const auto* change = std::get_if<ConsumerGroupChanged>(&pending.reason);
@@ -65,9 +65,9 @@ const std::optional<ConsumerGroup>* ConsumerGroups::committed_consumer_group(
   return group == nullptr ? nullptr : &group->consumer;
 }
 
-void ConsumerGroups::consumer_group_describe(const RequestContext& context,
-                                             const ConsumerGroupDescribeRequest& request,
-                                             ConsumerGroupDescribeResponse refused) {
+void ConsumerGroupService::consumer_group_describe(const RequestContext& context,
+                                                   const ConsumerGroupDescribeRequest& request,
+                                                   ConsumerGroupDescribeResponse refused) {
   for (const std::string& group_id : request.group_ids) {
     auto& described = refused.groups.emplace_back();
     described.group_id = group_id;

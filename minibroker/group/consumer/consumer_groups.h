@@ -23,9 +23,9 @@ struct Downgrade {
   bool rebalances = true;
 };
 
-class ConsumerGroups {
+class ConsumerGroupService {
  public:
-  explicit ConsumerGroups(GroupStore& store) : store_(store) {}
+  explicit ConsumerGroupService(GroupStore& store) : store_(store) {}
 
   // Requests, as GroupCoordinator describes them.
   void consumer_group_heartbeat(const RequestContext&,

@@ -100,9 +100,9 @@ ConsumerGroupHeartbeatResponse::Assignment to_wire(const EpochAssignment& assign
 
 }  // namespace
 
-void ConsumerGroups::consumer_group_heartbeat(const RequestContext& context,
-                                              const ConsumerGroupHeartbeatRequest& request,
-                                              Instant now) {
+void ConsumerGroupService::consumer_group_heartbeat(const RequestContext& context,
+                                                    const ConsumerGroupHeartbeatRequest& request,
+                                                    Instant now) {
   if (const auto refusal = check(request, context.api_version, store_.settings.consumer.assignors))
     return refuse_heartbeat(context, *refusal);
   const ErrorCode available = store_.availability(request.group_id);
@@ -130,10 +130,11 @@ void ConsumerGroups::consumer_group_heartbeat(const RequestContext& context,
         request.member_id;
 }
 
-std::optional<Refusal> ConsumerGroups::prepare_consumer_group(const std::string& group_id,
-                                                              bool may_join, ConsumerGroup& group,
-                                                              GroupPreparation& preparation,
-                                                              Instant now) {
+std::optional<Refusal> ConsumerGroupService::prepare_consumer_group(const std::string& group_id,
+                                                                    bool may_join,
+                                                                    ConsumerGroup& group,
+                                                                    GroupPreparation& preparation,
+                                                                    Instant now) {
   Group* known = store_.find_group(group_id);
   if (known == nullptr) {
     if (may_join) return std::nullopt;
@@ -153,7 +154,7 @@ std::optional<Refusal> ConsumerGroups::prepare_consumer_group(const std::string&
                    "Group " + group_id + " is not a consumer group."};
   if (auto problem = upgrade_problem(classic, store_.settings.consumer)) return problem;
   // Who waits in the classic round has to come again, whatever becomes of this.
-  ClassicGroups(store_).answer_waiting_members(classic, ErrorCode::rebalance_in_progress);
+  ClassicGroupService(store_).answer_waiting_members(classic, ErrorCode::rebalance_in_progress);
   // Kafka stumbles over a member that does not offer the group's protocol. In its first round the
   // group has none yet.
   const std::string protocol_name = classic.protocol_name().value_or("");
@@ -171,7 +172,7 @@ std::optional<Refusal> ConsumerGroups::prepare_consumer_group(const std::string&
   return std::nullopt;
 }
 
-ConsumerGroupHeartbeatResponse ConsumerGroups::beat_consumer_member(
+ConsumerGroupHeartbeatResponse ConsumerGroupService::beat_consumer_member(
     ConsumerStep& step, const RequestContext& context,
     const ConsumerGroupHeartbeatRequest& request) {
   const bool may_join = request.member_epoch == joining_member_epoch;
@@ -209,9 +210,9 @@ ConsumerGroupHeartbeatResponse ConsumerGroups::beat_consumer_member(
   return response;
 }
 
-void ConsumerGroups::leave_consumer_group(const RequestContext& context,
-                                          const ConsumerGroupHeartbeatRequest& request,
-                                          Instant now) {
+void ConsumerGroupService::leave_consumer_group(const RequestContext& context,
+                                                const ConsumerGroupHeartbeatRequest& request,
+                                                Instant now) {
   const Group* known = store_.find_group(request.group_id);
   if (known == nullptr)
     return refuse_heartbeat(
@@ -245,7 +246,7 @@ void ConsumerGroups::leave_consumer_group(const RequestContext& context,
   finish_step(request.group_id, step, {}, {context, response}, now);
 }
 
-void ConsumerGroups::refuse_heartbeat(const RequestContext& context, const Refusal& refusal) {
+void ConsumerGroupService::refuse_heartbeat(const RequestContext& context, const Refusal& refusal) {
   ConsumerGroupHeartbeatResponse response;
   response.error_code = refusal.error;
   if (!refusal.message.empty()) response.error_message = refusal.message;

@@ -16,21 +16,21 @@ namespace fencepost::minibroker {
 
 using protocol::ErrorCode;
 
-ConsumerStep ConsumerGroups::begin_step(const ConsumerGroup& group, Instant now) const {
+ConsumerStep ConsumerGroupService::begin_step(const ConsumerGroup& group, Instant now) const {
   return {group, store_.topics, store_.settings.consumer_of(group.group_id()), store_.era, now};
 }
 
-bool ConsumerGroups::is_resolving(const std::string& group_id) const {
+bool ConsumerGroupService::is_resolving(const std::string& group_id) const {
   const Group* group = store_.find_group(group_id);
   return group != nullptr && group->runtime.regexes_to_resolve.has_value();
 }
 
-bool ConsumerGroups::has_fresh_metadata(const std::string& group_id) const {
+bool ConsumerGroupService::has_fresh_metadata(const std::string& group_id) const {
   const Group* group = store_.find_group(group_id);
   return group != nullptr && group->consumer.has_value() && group->runtime.has_fresh_metadata;
 }
 
-std::string ConsumerGroups::new_uuid() {
+std::string ConsumerGroupService::new_uuid() {
   Uuid uuid;
   for (std::size_t i = 0; i < uuid.bytes.size(); ++i)
     uuid.bytes[i] = static_cast<std::uint8_t>(store_.random.next());
@@ -43,9 +43,9 @@ std::string ConsumerGroups::new_uuid() {
 
 // ---- changes
 
-void ConsumerGroups::finish_step(const std::string& group_id, ConsumerStep& step,
-                                 std::vector<protocol::NewRecord> records_before,
-                                 ConsumerAnswer answer, Instant now) {
+void ConsumerGroupService::finish_step(const std::string& group_id, ConsumerStep& step,
+                                       std::vector<protocol::NewRecord> records_before,
+                                       ConsumerAnswer answer, Instant now) {
   // The step may look at the very group that its changes are about to alter.
   const std::vector<ConsumerChange> changes = std::move(step.changes);
   const std::vector<TimerChange> timers = std::move(step.timers);
@@ -69,17 +69,17 @@ void ConsumerGroups::finish_step(const std::string& group_id, ConsumerStep& step
   write_step(group_id, std::move(before), std::move(records), std::move(answer), now);
 }
 
-void ConsumerGroups::write_step(const std::string& group_id, GroupSnapshot before,
-                                std::vector<protocol::NewRecord> records, ConsumerAnswer answer,
-                                Instant now) {
+void ConsumerGroupService::write_step(const std::string& group_id, GroupSnapshot before,
+                                      std::vector<protocol::NewRecord> records,
+                                      ConsumerAnswer answer, Instant now) {
   const std::int32_t partition = store_.partition_of(group_id);
   if (records.empty()) return answer_after_writes(partition, answer, now);
   store_.write({partition, group_id, ConsumerGroupChanged{std::move(answer), std::move(before)}},
                std::move(records), now);
 }
 
-void ConsumerGroups::answer_after_writes(std::int32_t partition, const ConsumerAnswer& answer,
-                                         Instant now) {
+void ConsumerGroupService::answer_after_writes(std::int32_t partition, const ConsumerAnswer& answer,
+                                               Instant now) {
   if (!answer.request.has_value()) return;
   // What the answer tells may not be in the log yet.
   for (auto it = store_.pending_writes.rbegin(); it != store_.pending_writes.rend(); ++it) {
@@ -90,14 +90,14 @@ void ConsumerGroups::answer_after_writes(std::int32_t partition, const ConsumerA
   send_answer(answer);
 }
 
-void ConsumerGroups::send_answer(const ConsumerAnswer& answer) {
+void ConsumerGroupService::send_answer(const ConsumerAnswer& answer) {
   if (!answer.request.has_value()) return;
   std::visit([&](const auto& response) { store_.reply(*answer.request, response); },
              answer.response);
 }
 
-void ConsumerGroups::finish(const PendingWrite& pending, ConsumerGroupChanged& reason,
-                            const LogWriteOutcome& outcome, Instant now) {
+void ConsumerGroupService::finish(const PendingWrite& pending, ConsumerGroupChanged& reason,
+                                  const LogWriteOutcome& outcome, Instant now) {
   // What timed out is in the log and may count one day; anything else never happened.
   const bool has_failed = outcome.error != ErrorCode::none && !is_still_in_log(outcome.error);
   if (has_failed && store_.shards.count(pending.partition) > 0) {
@@ -119,9 +119,9 @@ void ConsumerGroups::finish(const PendingWrite& pending, ConsumerGroupChanged& r
 
 // ---- members that go
 
-void ConsumerGroups::fence_members(const std::string& group_id,
-                                   const std::vector<ConsumerMember>& members,
-                                   ConsumerAnswer answer, Instant now) {
+void ConsumerGroupService::fence_members(const std::string& group_id,
+                                         const std::vector<ConsumerMember>& members,
+                                         ConsumerAnswer answer, Instant now) {
   Group& group = *store_.find_group(group_id);
   CHECK(group.consumer.has_value());
   if (members.empty()) return answer_after_writes(store_.partition_of(group_id), answer, now);
@@ -133,9 +133,9 @@ void ConsumerGroups::fence_members(const std::string& group_id,
   finish_step(group_id, step, {}, std::move(answer), now);
 }
 
-void ConsumerGroups::convert_to_classic(Group& group, const Downgrade& how,
-                                        std::vector<ConsumerChange> changes, ConsumerAnswer answer,
-                                        Instant now) {
+void ConsumerGroupService::convert_to_classic(Group& group, const Downgrade& how,
+                                              std::vector<ConsumerChange> changes,
+                                              ConsumerAnswer answer, Instant now) {
   const ConsumerGroup consumer = *group.consumer;
   const std::string group_id = consumer.group_id();
   GroupSnapshot before = store_.snapshot(group_id);
@@ -153,12 +153,12 @@ void ConsumerGroups::convert_to_classic(Group& group, const Downgrade& how,
   for (const ConsumerChange& it : changes) records.push_back(to_record(it, now));
   records.push_back(group_record(group.classic, assignments_of(group.classic), now));
   write_step(group_id, std::move(before), std::move(records), std::move(answer), now);
-  if (how.rebalances) ClassicGroups(store_).prepare_rebalance(group, now);
+  if (how.rebalances) ClassicGroupService(store_).prepare_rebalance(group, now);
 }
 
 // ---- time
 
-void ConsumerGroups::set_timer(Group& group, const TimerChange& change) {
+void ConsumerGroupService::set_timer(Group& group, const TimerChange& change) {
   MemberTimers& timers = group.runtime.timers[change.member_id];
   std::optional<Instant>& deadline = timers.deadlines[static_cast<std::size_t>(change.timer)];
   if (change.is_kept_if_set && deadline.has_value()) return;
@@ -169,7 +169,7 @@ void ConsumerGroups::set_timer(Group& group, const TimerChange& change) {
   if (is_idle) group.runtime.timers.erase(change.member_id);
 }
 
-void ConsumerGroups::resume_timers(Group& group, Instant now) {
+void ConsumerGroupService::resume_timers(Group& group, Instant now) {
   const Duration session_timeout =
       store_.settings.consumer_of(group.consumer->group_id()).session_timeout;
   for (const ConsumerMember& it : group.consumer->members()) {
@@ -180,8 +180,8 @@ void ConsumerGroups::resume_timers(Group& group, Instant now) {
   }
 }
 
-std::map<std::string, ResolvedRegex> ConsumerGroups::search_topics(const RegexSearch& search,
-                                                                   Instant now) const {
+std::map<std::string, ResolvedRegex> ConsumerGroupService::search_topics(const RegexSearch& search,
+                                                                         Instant now) const {
   std::map<std::string, ResolvedRegex> found = resolve(search.regexes, store_.topics, now);
   if (!store_.authorizer->is_enabled() || search.identity == nullptr) return found;
   for (auto& [regex, resolved] : found)
@@ -192,7 +192,7 @@ std::map<std::string, ResolvedRegex> ConsumerGroups::search_topics(const RegexSe
   return found;
 }
 
-void ConsumerGroups::expire_consumer_group(Group& group, Instant now) {
+void ConsumerGroupService::expire_consumer_group(Group& group, Instant now) {
   const std::string group_id = group.consumer->group_id();
   if (group.runtime.regexes_to_resolve.has_value() &&
       group.runtime.regexes_to_resolve->due <= now) {

@@ -98,7 +98,7 @@ ErrorCode OffsetKeeper::check_offset_commit(const OffsetCommitRequest& request, 
   if (classic.is_in(ClassicGroupState::completing_rebalance))
     return ErrorCode::rebalance_in_progress;
   if (ClassicMember* committer = classic.find_member(request.member_id))
-    ClassicGroups(store_).reset_session(*committer, now);
+    ClassicGroupService(store_).reset_session(*committer, now);
   return ErrorCode::none;
 }
 
