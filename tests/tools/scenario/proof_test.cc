@@ -11,16 +11,16 @@ using namespace fencepost::scenario;
 
 namespace {
 
-ExploreResult searched(const std::string& head, const std::string& steps,
+ExploreResult searched(const std::string& header_keys, const std::string& steps,
                        const ExploreOptions& options = {}) {
-  const Scenario scenario = in_a_small_world(head, steps);
+  const Scenario scenario = in_a_small_world(header_keys, steps);
   REQUIRE(explore_refusals(scenario).empty());
   return explore_variant(scenario, scenario.variants.front(), options);
 }
 
 // Why a property breaks, in a counterexample that replays.
-std::string why_broken(const std::string& head, const std::string& steps) {
-  const ExploreResult result = searched(head, steps);
+std::string why_broken(const std::string& header_keys, const std::string& steps) {
+  const ExploreResult result = searched(header_keys, steps);
   INFO(result.file_text);
   REQUIRE(result.violation);
   CHECK(result.is_replayed);
@@ -59,12 +59,12 @@ std::string random_producers(Random& random) {
 }
 
 // The steps that the reduction saved.
-std::int64_t compare_searches(const std::string& head, const std::string& steps) {
-  const std::string properties =
+std::int64_t compare_searches(const std::string& header_keys, const std::string& steps) {
+  const std::string checks =
       "always: [all_or_nothing, decisions_are_final]\nfinally: everything_is_decided\n";
-  const ExploreResult reduced = searched(properties + head, steps);
-  const ExploreResult whole = searched(properties + head, steps, {.is_reduced = false});
-  INFO(head << steps);
+  const ExploreResult reduced = searched(checks + header_keys, steps);
+  const ExploreResult whole = searched(checks + header_keys, steps, {.is_reduced = false});
+  INFO(header_keys << steps);
   CHECK(reduced.file_text == whole.file_text);
   CHECK(reduced.schedules == whole.schedules);
   CHECK(reduced.unmet == whole.unmet);
@@ -118,20 +118,20 @@ TEST_CASE("The fenced relay holds; the unfenced and the aborting one break", "[t
 }
 
 TEST_CASE("Duplicates and losses are found among records of one key", "[tools][proof]") {
-  const std::string head = "always: each_input_is_output_once\n";
+  const std::string header_keys = "always: each_input_is_output_once\n";
   const std::string input = "  - S.produce: {to: in-0, records: [k=1, k=2]}\n  - note: go";
-  CHECK(contains(why_broken(head, input + R"(
+  CHECK(contains(why_broken(header_keys, input + R"(
   - W.consume: {from: in-0, group: g, max_records: 1}
   - {W.transform: {to: a-0, append: x}, repeat: 2}
 )"),
                  "k=1 is committed once in topic in, but 2 times in topic a"));
-  CHECK(contains(why_broken(head, input + R"(
+  CHECK(contains(why_broken(header_keys, input + R"(
   - W.consume: {from: in-0, group: g}
   - W.offset_commit: {offsets: consumed}
   - W.transform: a-0
 )"),
                  "the committed offset has passed key k"));
-  CHECK(contains(why_broken(head, input + R"(
+  CHECK(contains(why_broken(header_keys, input + R"(
   - repeat: 2
     steps:
       - W$i.init_producer_id: t$i
@@ -203,10 +203,10 @@ TEST_CASE("The reduced search counts and finds what the unreduced one does", "[t
   - P.end_txn: commit
   - {R.read: a-0, expect: {records: []}}
 )";
-  for (const char* head :
+  for (const char* header_keys :
        {"explore: {held: 1}\n", "explore: {held: 1}\nas_version: '3.5'\n",
         "explore: {lost_replies: 1}\n", "explore: {held_markers: 1}\n", "explore: {clock: 71s}\n"})
-    compare_searches(head, tests::is_exhaustive() ? random_producers(random) : small);
+    compare_searches(header_keys, tests::is_exhaustive() ? random_producers(random) : small);
   compare_searches("explore: {clock: [30s, 20s]}\n", R"(
   - C.join: {group: g, topics: in}
   - {C.heartbeat: {}, expect: NONE}
