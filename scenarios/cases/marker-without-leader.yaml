@@ -25,22 +25,26 @@ steps:
   - P.end_txn: commit
   - clock.advance: 3s
   - A.describe_transactions: t
-    only: &waits ["3.9", "4.0", "4.1", "4.2"]
-    expect: {state: PrepareCommit}
-  - A.describe_transactions: t
-    only: &drops ["4.3", "4.4"]
-    expect: {state: CompleteCommit}
+    expect:
+      "3.9": {state: PrepareCommit}
+      "4.0": {state: PrepareCommit}
+      "4.1": {state: PrepareCommit}
+      "4.2": {state: PrepareCommit}
+      "4.3": {state: CompleteCommit}
+      "4.4": {state: CompleteCommit}
   - restart: 2
   - clock.advance: 10s
   - R.read: a-0
     expect: {records: [k=m0]}
   - R.read: a-1
-    only: *waits
-    expect: {records: [k=m1]}
-  - R.read: a-1
-    only: *drops
-    expect: {records: []}
+    expect:
+      "3.9": {records: [k=m1]}
+      "4.0": {records: [k=m1]}
+      "4.1": {records: [k=m1]}
+      "4.2": {records: [k=m1]}
+      "4.3": {records: []}
+      "4.4": {records: []}
   - A.describe_producers: a-1
-    only: *drops
+    only: ["4.3", "4.4"]
     note: No timeout ends this transaction, because the coordinator is done with it.
     expect: {open: [0]}

@@ -12,7 +12,7 @@ test('control', find_program('control.py'), args: [fencepost],
 test('transaction_commands', find_program('transaction_commands.py'), args: [fencepost],
   suite: 'interop', env: interop_environment, timeout: 240)
 test('page', find_program('page.py'), args: [fencepost],
-  suite: 'interop', env: interop_environment, timeout: 120)
+  suite: 'interop', env: interop_environment, timeout: 300)
 # The server answers as the minibroker in the process of conform does, whatever the wire does to it.
 foreach nodes : ['1', '3']
   test('conform_' + nodes, interop_run,

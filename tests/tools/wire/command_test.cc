@@ -342,8 +342,8 @@ TEST_CASE("each command refuses a release that there is not in the same words",
   const Shell shell;
   for (const char* command : {"run x.yaml", "explore x.yaml", "serve --port 0"}) {
     INFO(command);
-    const Outcome refused = shell.run(std::string(command) + " --as-version 3.8");
+    const Outcome refused = shell.run(std::string(command) + " --as-version 3.2");
     CHECK(refused.exit_code == 2);
-    CHECK(contains(refused.error, ": no brokers of version '3.8'"));
+    CHECK(contains(refused.error, ": no brokers of version '3.2'"));
   }
 }
