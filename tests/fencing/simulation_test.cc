@@ -29,6 +29,14 @@ TEST_CASE("A worker does not exit when Kafka 4.0 or 4.1 fences its rejoin", "[si
   CHECK(report.ok());
 }
 
+TEST_CASE("An offset that is lost with a dropped marker is blamed on Kafka", "[simulation]") {
+  SimulationOptions options{.runs = 1};
+  options.seed = 69475;
+  const SimulationReport report = simulate(options);
+  CHECK(report.ok());
+  CHECK(to_string(report).find("KAFKA-20734") != std::string::npos);
+}
+
 TEST_CASE("A fold with hidden state fails, and needs no fault for it", "[simulation]") {
   SimulationOptions options;
   int calls = 0;

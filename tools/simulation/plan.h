@@ -10,6 +10,7 @@
 
 #include "minibroker/settings.h"
 #include "protocol/api.h"
+#include "protocol/topic_partition.h"
 #include "tools/simulation/simulation.h"
 
 namespace fencepost::simulation {

@@ -44,6 +44,11 @@ class DroppedMarkerWatch {
             (now.started != before.started || std::ranges::count(now.partitions, partition) == 0))
           has_dropped = true;
     }
+    // A transaction can begin and complete between two calls. It then shows when the leader is
+    // back.
+    if (leaderless != leaderless_)
+      for (const TopicPartition& it : hanging_partitions(cluster))
+        if (leaderless.contains(to_string(it))) has_dropped = true;
     return has_dropped;
   }
 
