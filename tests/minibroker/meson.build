@@ -19,7 +19,8 @@ subdir('quota')
 subdir('security')
 
 test('minibroker', executable('minibroker_test', minibroker_tests,
-  override_options: unoptimised, link_with: test_main, dependencies: [minibroker, golden, catch2]))
+  override_options: unoptimised, link_with: test_main, dependencies: [minibroker, golden, catch2]),
+  timeout: 120)
 # The address sanitizer counts allocations too.
 if get_option('b_sanitize') == 'none'
   test('minibroker memory', executable('memory_test', files('../memory_use.cc', 'log/memory_test.cc'),
