@@ -67,7 +67,7 @@ void forward_output(int socket, const std::function<bool(std::string_view)>& wri
 
 // A forgotten search must not fill the machine. A sanitizer has reserved far more already.
 void limit_engine_memory() {
-#ifndef __SANITIZE_ADDRESS__
+#ifndef FENCEPOST_SANITIZED
   constexpr rlim_t bytes_max = rlim_t{2} << 30;  // as in WebAssembly
   const rlimit limit{bytes_max, bytes_max};
   setrlimit(RLIMIT_DATA, &limit);
