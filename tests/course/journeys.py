@@ -1,6 +1,7 @@
 """What a student does in the course. Each journey must work with either engine."""
 
 import re
+import subprocess
 
 from shell import ROOT, run
 
@@ -14,7 +15,9 @@ ENDLESS = "title: endless\ntopics: {a: {}}\nalways: [all_or_nothing]\nsteps:\n" 
 
 
 def native_digest(fencepost, name):
-    return re.search(r"^digest (\w+)", run(fencepost, "run", name), re.MULTILINE)[1]
+    # A file for `explore` can be red when it is run in order.
+    done = subprocess.run([fencepost, "run", name], capture_output=True, text=True, check=False)
+    return re.search(r"^digest (\w+)", done.stdout, re.MULTILINE)[1]
 
 
 def shown_digest(student):
