@@ -19,7 +19,7 @@ foreach target, parser : parsers
   foreach name : parser[1]
     parser_sources += files('../..' / parser[0] / name + '.cc')
   endforeach
-  executable('fuzz_' + target, target + '_fuzz.cc', parser_sources,
+  executable('fuzz_' + target, target + '_fuzz.cc', 'duplicate_symbols.cc', parser_sources,
     cpp_args: fuzzed, link_args: ['-fsanitize=fuzzer', '-Wl,--allow-multiple-definition'],
     dependencies: scenario, build_by_default: false)
 endforeach
