@@ -37,6 +37,14 @@ TEST_CASE("An offset that is lost with a dropped marker is blamed on Kafka", "[s
   CHECK(to_string(report).find("KAFKA-20734") != std::string::npos);
 }
 
+TEST_CASE("An offset that an old coordinator forgets is blamed on Kafka", "[simulation]") {
+  SimulationOptions options{.runs = 1};
+  options.seed = 1444;
+  const SimulationReport report = simulate(options);
+  CHECK(report.ok());
+  CHECK(to_string(report).find("a late TxnOffsetCommit erases") != std::string::npos);
+}
+
 TEST_CASE("A fold with hidden state fails, and needs no fault for it", "[simulation]") {
   SimulationOptions options;
   int calls = 0;
@@ -51,6 +59,7 @@ TEST_CASE("A fold with hidden state fails, and needs no fault for it", "[simulat
 TEST_CASE("Without the fence the state goes back, and the shrunk faults replay it",
           "[simulation]") {
   SimulationOptions options{.runs = 200, .fence = fencing::Fence::none};
+  options.seed = 10;  // earlier seeds fail at a stale leader, not through a stale owner
   const Failure failure = simulate(options).failure.value();
   CHECK(failure.violation.find("the state goes back") != std::string::npos);
   options.runs = 1;

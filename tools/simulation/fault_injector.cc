@@ -11,6 +11,8 @@ using minibroker::sim::Party;
 using minibroker::sim::Unsynced;
 
 constexpr const char* cut_point_path = "fault: broker crashed at a cut point";
+constexpr const char* late_request_path = "fault: late request timed into a transaction";
+constexpr Duration prolongation_max = std::chrono::seconds(3);
 
 std::string path_of(FaultKind kind) {
   return "fault: " + std::string(to_string(kind));
@@ -41,6 +43,14 @@ void note_late_marker(Context& context, const Fault& fault) {
           "a duplicate marker ends the next transaction (before KIP-1228)";
 }
 
+// The old group coordinator rejects a late copy for its epoch, and drops the newer pending offset
+// of that producer with it.
+void note_late_offset(Context& context, const Fault& fault) {
+  if (fault.trigger == protocol::ApiKey::txn_offset_commit &&
+      fault.kind == FaultKind::hold_request && !context.plan.era.has_new_group_coordinator)
+    context.findings.offset_defect = "a late TxnOffsetCommit erases the next offset (before 4.0)";
+}
+
 }  // namespace
 
 FaultInjector::FaultInjector(Context& context, Fleet& fleet, Producers& producers,
@@ -49,6 +59,7 @@ FaultInjector::FaultInjector(Context& context, Fleet& fleet, Producers& producer
   for (int kind = 0; kind < fault_kind_count; ++kind)
     context.findings.reach(path_of(static_cast<FaultKind>(kind)), false);
   context.findings.reach(cut_point_path, false);
+  context.findings.reach(late_request_path, false);
   for (const Fault& fault : context.plan.faults)
     schedule(fault.start, [this, &fault] {
       if (fault.trigger)
@@ -67,6 +78,11 @@ void FaultInjector::schedule(Duration delay, const std::function<void()>& action
 }
 
 void FaultInjector::on_request(int worker, protocol::ApiKey key) {
+  for (const Fault& it : context_.plan.faults) {
+    if (it.worker != worker || it.until != key || !prolonged_.contains(it.number)) continue;
+    context_.findings.reach(late_request_path);
+    end_prolonged(it);
+  }
   const auto found = std::ranges::find_if(
       armed_, [&](const Fault* it) { return it->worker == worker && it->trigger == key; });
   if (found == armed_.end()) return;
@@ -81,7 +97,16 @@ void FaultInjector::fire(const Fault& fault) {
   const Undo undo = inject(fault);
   if (!undo) return;
   if (fault.cut_point.empty()) context_.findings.reach(path_of(fault.kind));
-  schedule(fault.duration, undo);
+  schedule(fault.duration, fault.until ? [this, &fault, undo] { prolong(fault, undo); } : undo);
+}
+
+void FaultInjector::prolong(const Fault& fault, const Undo& undo) {
+  prolonged_[fault.number] = undo;
+  schedule(prolongation_max, [this, &fault] { end_prolonged(fault); });
+}
+
+void FaultInjector::end_prolonged(const Fault& fault) {
+  if (const auto undo = prolonged_.extract(fault.number)) undo.mapped()();
 }
 
 // Returns nothing when the fault has no target at this moment.
@@ -152,8 +177,10 @@ FaultInjector::Undo FaultInjector::add_rule(const Fault& fault, FaultAction acti
   if (action == FaultAction::error) rule.error = error_for(fault);
   context_.cluster.faults().add(rule);
   return [this, &fault, name = rule.name] {
-    if (context_.cluster.held_count(name) > 0)
+    if (context_.cluster.held_count(name) > 0) {
       context_.after(milliseconds(1), [this, &fault] { note_late_marker(context_, fault); });
+      note_late_offset(context_, fault);
+    }
     context_.cluster.faults().remove(name);
     context_.cluster.release(name, context_.now());
   };

@@ -1,6 +1,7 @@
 // Carries out the faults of a plan, and ends each after its duration.
 #pragma once
 
+#include <map>
 #include <vector>
 
 #include "tools/simulation/fleet.h"
@@ -15,7 +16,7 @@ class FaultInjector {
   FaultInjector(Context& context, Fleet& fleet, Producers& producers,
                 std::vector<StateChecker>& checkers);
 
-  // Fires a fault that waits for this request.
+  // Fires or ends a fault that waits for this request.
   void on_request(int worker, protocol::ApiKey key);
   // Forgets the faults whose request never came.
   void disarm() { armed_.clear(); }
@@ -27,6 +28,8 @@ class FaultInjector {
 
   void schedule(Duration delay, const std::function<void()>& action);
   void fire(const Fault& fault);
+  void prolong(const Fault& fault, const Undo& undo);
+  void end_prolonged(const Fault& fault);
   Undo inject(const Fault& fault);
   Undo add_rule(const Fault& fault, minibroker::sim::FaultAction action);
   Undo cut_links(const minibroker::sim::Party& party);
@@ -38,6 +41,7 @@ class FaultInjector {
   Producers& producers_;
   std::vector<StateChecker>& checkers_;
   std::vector<const Fault*> armed_;
+  std::map<int, Undo> prolonged_;  // by number: faults that wait for their `until`
   int pending_ = 0;
 };
 

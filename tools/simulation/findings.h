@@ -18,6 +18,8 @@ struct Findings {
   // Set once Kafka may have broken a transaction's atomicity: the cause of any wrong state from
   // then on.
   std::string broker_defect;
+  // Set once Kafka may have forgotten a committed offset. That excuses no wrong state.
+  std::string offset_defect;
   bool is_over = false;  // the run stops
 
   void violate(const std::string& text) {
@@ -25,7 +27,10 @@ struct Findings {
   }
   void report_wrong_state(const std::string& text) {
     if (broker_defect.empty()) return violate(text);
-    permitted.insert(broker_defect);
+    end_as_permitted(broker_defect);
+  }
+  void end_as_permitted(const std::string& cause) {
+    permitted.insert(cause);
     is_over = true;
   }
   void reach(const std::string& path, bool is_reached = true) {

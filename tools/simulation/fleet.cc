@@ -100,6 +100,8 @@ void Fleet::judge_exit(int worker, const Error& error) {
   else if (context_.plan.has_static_members && names("FENCED_INSTANCE_ID"))
     context_.findings.permitted.insert(
         "a late join request fences a static member, which restarts");
+  else if (names("on_missing_offset") && !context_.findings.offset_defect.empty())
+    context_.findings.end_as_permitted(context_.findings.offset_defect);
   else if (names("on_missing_offset"))  // a dropped marker can lose the first offset
     context_.findings.report_wrong_state(worker_name(worker) + " exits: " + error.text);
   else

@@ -9,6 +9,7 @@ simulation_lib = static_library('simulation', files(
   'log_history.cc',
   'plan.cc',
   'producers.cc',
+  'races.cc',
   'run.cc',
   'simulation.cc',
   'state_checker.cc',

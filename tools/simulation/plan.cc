@@ -3,10 +3,13 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include <array>
+#include <iterator>
 
 #include "fencing/processor/settings.h"
 #include "minibroker/broker/internal_topics.h"
 #include "minibroker/sim/cut_points.h"
+#include "tools/simulation/dice.h"
+#include "tools/simulation/races.h"
 
 namespace fencepost::simulation {
 
@@ -44,23 +47,6 @@ constexpr std::array<FaultText, fault_kind_count> fault_texts{{
     {"snapshot tail lost", "lose the tail of {partition} in a power failure of all brokers"},
     {"all workers down", "kill all workers for {time}"},
 }};
-
-class Dice {
- public:
-  Dice(std::uint64_t seed, std::string_view name) : random_(Random(seed).next(), name) {}
-  int between(int low, int high) {
-    const int count = high - low + 1;
-    return low + static_cast<int>(random_.below(static_cast<std::uint64_t>(count)));
-  }
-  bool one_in(int count) { return between(1, count) == 1; }
-  template <class Items>
-  auto pick(const Items& items) {
-    return items[random_.below(items.size())];
-  }
-
- private:
-  Random random_;
-};
 
 ApiKey draw_trigger(Dice& dice, const Plan& plan) {
   const bool is_classic = plan.protocol != "consumer";
@@ -123,9 +109,20 @@ std::vector<Fault> draw_faults(const Plan& plan) {
     faults.push_back(draw_fault(
         dice, plan, dice.one_in(3) ? FaultKind::lose_snapshot_tail : FaultKind::lose_input_tail));
   std::ranges::stable_sort(faults, {}, &Fault::start);
+  std::ranges::copy(draw_race(plan), std::back_inserter(faults));
   int number = 0;
   for (Fault& fault : faults) fault.number = ++number;
   return faults;
+}
+
+minibroker::Era draw_era(Dice& dice, std::uint64_t seed) {
+  // Fixed lists, so that a seed keeps its plan when an era is added.
+  constexpr std::array releases{"2.8", "3.5", "3.9", "4.0", "4.1", "4.2", "4.3", "4.4"};
+  constexpr std::array between{"3.6", "3.7", "3.8"};
+  std::string_view release = dice.pick(releases);
+  if (Dice finer(seed, "release"); release.starts_with("3.") && finer.one_in(2))
+    release = finer.pick(between);
+  return minibroker::find_era(release).value();
 }
 
 std::string in_seconds(Duration duration) {
@@ -138,9 +135,7 @@ Plan draw_plan(std::uint64_t seed) {
   Dice dice(seed, "world");
   Plan plan;
   plan.seed = seed;
-  // A fixed list, so that a seed keeps its plan when an era is added.
-  constexpr std::array releases{"2.8", "3.5", "3.9", "4.0", "4.1", "4.2", "4.3", "4.4"};
-  plan.era = minibroker::find_era(dice.pick(releases)).value();
+  plan.era = draw_era(dice, seed);
   plan.protocol = dice.one_in(2) ? "eager" : "cooperative";
   if (plan.era.group_version > 0 && dice.one_in(2)) plan.protocol = "consumer";
   plan.workers = dice.between(2, 3);
@@ -213,7 +208,7 @@ fencing::ProcessorOptions processor_options(const Plan& plan, int worker) {
                       fmt::format("group.id={}", group_id),
                       fmt::format("session.timeout.ms={}", to_milliseconds(session_timeout)),
                       "max.poll.interval.ms=5000",
-                      "request.timeout.ms=2000",
+                      fmt::format("request.timeout.ms={}", to_milliseconds(worker_request_timeout)),
                       "delivery.timeout.ms=4000",
                       "transaction.timeout.ms=6000",
                       "fetch.max.wait.ms=700"};
@@ -258,6 +253,7 @@ std::string to_string(const Fault& fault) {
                   fmt::arg("time", in_seconds(fault.duration)),
                   fmt::arg("partition", to_string(fault.partition)));
   if (fault.trigger) text += fmt::format(", at its next {}", to_string(*fault.trigger));
+  if (fault.until) text += fmt::format(", and then until its next {}", to_string(*fault.until));
   if (!fault.cut_point.empty()) text += fmt::format(", at {}", fault.cut_point);
   return text;
 }

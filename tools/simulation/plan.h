@@ -20,6 +20,7 @@ inline constexpr const char* snapshot_topic = "state";
 inline constexpr const char* group_id = "g";
 inline constexpr int broker_count = 3;
 inline constexpr Duration broker_request_timeout = std::chrono::seconds(5);
+inline constexpr Duration worker_request_timeout = std::chrono::seconds(2);
 // Faults begin, and most of the input arrives, within this time.
 inline constexpr Duration fault_window = std::chrono::seconds(10);
 
@@ -60,6 +61,7 @@ struct Fault {
   int broker = 1;
   TopicPartition partition;
   std::optional<protocol::ApiKey> trigger;  // waits for the worker's next request of this API
+  std::optional<protocol::ApiKey> until;    // after its duration, lasts until the next of this API
   std::string_view cut_point;               // of a crash; empty: at once
 };
 

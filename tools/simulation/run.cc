@@ -131,6 +131,8 @@ class Run {
     if (context_.findings.is_over) return;
     const minibroker::Era& era = context_.plan.era;
     std::string cause;
+    if (std::ranges::all_of(checkers_, [](StateChecker& it) { return it.has_all_input(); }))
+      cause = context_.findings.offset_defect;
     for (const TopicPartition& it : hanging_partitions(context_.cluster)) {
       if (!(it.topic.starts_with("__") ? era.verifies_offset_commits : era.verifies_partitions))
         cause = "a late write leaves a hanging transaction (before KIP-890)";

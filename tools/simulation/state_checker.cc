@@ -123,6 +123,23 @@ bool StateChecker::is_fully_seen(const LogHistory& history) const {
          state->last_stable_offset == state->log_end_offset;
 }
 
+// The first input record below `end` whose effect no snapshot has; nullptr if there is none.
+const protocol::Record* StateChecker::first_unwritten(std::int64_t end) {
+  Table table = expected_;
+  const std::vector<LogHistory::Entry>& input = input_.entries();
+  for (std::size_t i = folded_; i < input.size(); ++i) {
+    const protocol::Record& record = input[i].record;
+    if (counts(i, input.size()) && record.offset < end && fold_into(table, record)) return &record;
+  }
+  return nullptr;
+}
+
+bool StateChecker::has_all_input() {
+  if (!is_fully_seen(snapshots_) || !is_fully_seen(input_)) return false;
+  return snapshots_.has_lost_records() || (checked_ == snapshots_.commits().size() &&
+                                           first_unwritten(input_.end_offset()) == nullptr);
+}
+
 bool StateChecker::check_offset(std::int64_t committed_offset) {
   // The marker of the offset may arrive before that of its snapshots.
   if (!is_fully_seen(snapshots_)) return false;
@@ -130,20 +147,14 @@ bool StateChecker::check_offset(std::int64_t committed_offset) {
       std::max<std::int64_t>(committed_offset, 0) == input_.end_offset() && is_fully_seen(input_);
   if (snapshots_.has_lost_records()) return is_at_end;
   if (checked_ < snapshots_.commits().size()) return false;
-  Table table = expected_;
-  const std::vector<LogHistory::Entry>& input = input_.entries();
-  for (std::size_t i = folded_; i < input.size(); ++i) {
-    const protocol::Record& record = input[i].record;
-    if (!counts(i, input.size()) || record.offset >= committed_offset || !fold_into(table, record))
-      continue;
-    // After a truncation the offset may still refer to the lost records.
-    if (!input_.has_lost_records())
-      findings_.report_wrong_state(
-          fmt::format("{}: offset {} is committed, but the record at {} is in no snapshot",
-                      to_string(input_.partition()), committed_offset, record.offset));
-    return false;
-  }
-  return is_at_end;
+  const protocol::Record* unwritten = first_unwritten(committed_offset);
+  if (unwritten == nullptr) return is_at_end;
+  // After a truncation the offset may still refer to the lost records.
+  if (!input_.has_lost_records())
+    findings_.report_wrong_state(
+        fmt::format("{}: offset {} is committed, but the record at {} is in no snapshot",
+                    to_string(input_.partition()), committed_offset, unwritten->offset));
+  return false;
 }
 
 void StateChecker::finish() {

@@ -23,6 +23,8 @@ class StateChecker {
   // Checks that the group's offset does not lead the snapshots. Returns whether all input is folded
   // and committed.
   bool check_offset(std::int64_t committed_offset);
+  // Whether the snapshots hold all input, whatever the group's offset is.
+  bool has_all_input();
   // Reports what a lost tail did to the final state.
   void finish();
 
@@ -35,6 +37,7 @@ class StateChecker {
   bool check_commit(const LogHistory::Indexes& commit);
   [[nodiscard]] bool counts(std::size_t index, std::size_t last) const;
   bool fold_into(Table& table, const protocol::Record& record);
+  const protocol::Record* first_unwritten(std::int64_t end);
   void apply_and_compare(const LogHistory::Indexes& commit, std::int64_t input_offset);
   [[nodiscard]] bool is_fully_seen(const LogHistory& history) const;
 
