@@ -107,6 +107,26 @@ TEST_CASE("programs ask for nothing that one of the two does not offer", "[tools
   CHECK_FALSE(asked.contains(protocol::ApiKey::consumer_group_heartbeat));
 }
 
+TEST_CASE("a program for 2.8 has a static member or an old JoinGroup, never both",
+          "[tools][conform]") {
+  using Mix = std::pair<bool, bool>;  // a static member, a version below 5
+  const auto mixes_of = [](const Offer& offer) {
+    std::set<Mix> mixes;
+    for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+      Mix mix;
+      for (const Step& step : generate(seed, 60, offer).steps) {
+        if (step.api != protocol::ApiKey::join_group) continue;
+        mix.first |= nlohmann::json::parse(step.body).contains("groupInstanceId");
+        mix.second |= step.version < 5;
+      }
+      mixes.insert(mix);
+    }
+    return mixes;
+  };
+  CHECK(mixes_of(offer_of("2.8")) == std::set<Mix>{{false, false}, {false, true}, {true, false}});
+  CHECK(mixes_of(offer_of("3.5")).contains({true, true}));
+}
+
 TEST_CASE("programs delete no ACLs but those of nobody, under names of their own",
           "[tools][conform]") {
   const Offer offer = offer_of("4.4");

@@ -34,12 +34,13 @@ void Generator::topic_step() {
           {{{"name", mostly("cleanup.policy", 80, {"no.such.key"})},
             {"value", mostly("compact", 70, {"delete", "compact,delete", "delete,", "neither"})}}});
     if (chance(10))
-      one.update(
-          {{"numPartitions", -1},
-           {"replicationFactor", -1},
-           {"assignments",
-            {{{"partitionIndex", below(2)}, {"brokerIds", {"$broker"}}},
-             {{"partitionIndex", 1}, {"brokerIds", {chance(50) ? json("$broker") : json(99)}}}}}});
+      one.update({{"numPartitions", -1},
+                  {"replicationFactor", -1},
+                  {"assignments",
+                   {{{"partitionIndex", below(2)}, {"brokerIds", {"$broker"}}},
+                    {{"partitionIndex", 1},
+                     {"brokerIds",
+                      {chance(50) || !refuses_unknown_brokers() ? json("$broker") : json(99)}}}}}});
     add(ApiKey::create_topics, protocol::since(2), "",
         {{"topics", json::array({one})}, {"timeoutMs", 10000}, {"validateOnly", chance(30)}});
   } else if (what < 40) {

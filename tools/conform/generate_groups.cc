@@ -30,6 +30,7 @@ void Generator::group_step() {
 }
 
 void Generator::join_group(const std::string& member) {
+  if (is_static(member) && !has_static_member()) return;
   const std::string how = mostly(
       "join", 85,
       {"unknown member", "other type", "other protocol", "no protocol", "short session", "as new"});
@@ -58,7 +59,8 @@ void Generator::join_group(const std::string& member) {
                                                     : "$member " + member},
                {"protocolType", how == "other type" ? "connect" : "consumer"},
                {"protocols", protocols}};
-  std::optional<int> chosen = version(ApiKey::join_group, protocol::since(0));
+  const int first = separates_static_members() && has_static_member() ? 5 : 0;
+  std::optional<int> chosen = version(ApiKey::join_group, protocol::since(first));
   if (is_static(member)) {
     body["groupInstanceId"] = "~i";
     chosen = version(ApiKey::join_group, protocol::since(5));

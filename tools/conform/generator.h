@@ -52,6 +52,19 @@ class Generator {
   void create_topics();
   void read_everything();
 
+  // ---- what old brokers have no defined response to
+
+  // They cannot encode a static member for a leader below JoinGroup v5, and fail partway through
+  // the members, in the order of their random ids. So a program has either, and not both.
+  bool separates_static_members() const {
+    return offer_.versions_of(protocol::ApiKey::join_group).last < 9;
+  }
+  bool has_static_member() const { return !separates_static_members() || program_.seed % 2 == 1; }
+  // With ZooKeeper, a topic on an unknown broker is created, never starts and cannot be deleted.
+  bool refuses_unknown_brokers() const {
+    return !offer_.versions_of(protocol::ApiKey::describe_quorum).is_empty();
+  }
+
   // ---- families
 
   void transaction_step();

@@ -298,6 +298,17 @@ void Player::settle_transaction(const Step& step) {
   });
 }
 
+// Kafka 4 responds to a group's first JoinGroup before the group's record is committed, and
+// describes only what is committed.
+void Player::settle_join(const Step& step) {
+  if (side_.is_simulated() || !is_success(*last_)) return;
+  const json asked = {{"groups", json::array({json::parse(step.body).value("groupId", "")})}};
+  wait_until([&] {
+    const json answer = ask_quietly({ApiKey::describe_groups, 0, asked.dump(), ""});
+    return !answer.is_object() || answer.value("/groups/0/groupState"_json_pointer, "") != "Dead";
+  });
+}
+
 bool Player::has_leaders(const std::string& topic, std::size_t partition_count) {
   const int version = std::min(12, known_.offer.versions_of(ApiKey::metadata).last);
   const json asked = {{"topics", {{{"name", topic}}}}, {"allowAutoTopicCreation", false}};
@@ -357,6 +368,8 @@ void Player::settle(const Step& step) {
     case ApiKey::init_producer_id:
     case ApiKey::end_txn:
       return settle_transaction(step);
+    case ApiKey::join_group:
+      return settle_join(step);
     case ApiKey::create_topics:
     case ApiKey::create_partitions:
       return settle_topics(step);

@@ -58,6 +58,7 @@ class Player {
   nlohmann::json ask_quietly(Step step);
   void wait_until(const std::function<bool()>& is_settled);
   void settle_transaction(const Step& step);
+  void settle_join(const Step& step);
   void settle_topics(const Step& step);
   bool has_leaders(const std::string& topic, std::size_t partition_count);
 
