@@ -33,6 +33,7 @@ def axe_finds_nothing(student, _fencepost):
             for label in buttons:
                 student.choose(label)
             if folder := os.environ.get("SCREENSHOTS"):
+                os.makedirs(folder, exist_ok=True)
                 student.screenshot(Path(folder, f"{screen}-{Path(page.split('=')[-1]).name}.png"))
             found += [f"{screen} {page}: {it}" for it in student.accessibility_violations()]
             assert student.ask("document.documentElement.scrollWidth <= innerWidth"), page

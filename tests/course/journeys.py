@@ -90,6 +90,7 @@ def repairs(student, fencepost):
     student.sees(".CodeMirror-hint-active", "high_watermark")
     student.press("Enter")
     student.type("}")
+    student.sees(".c-editor-foot", "No errors")  # or the buttons can move under a click
     student.choose("Check")
     hand_in(student, fencepost, name)
 
