@@ -132,10 +132,11 @@ Result<Duration> parse_duration(std::string_view text) {
                              Unit{"d", 86'400'000'000'000}};
   constexpr std::string_view digits = "0123456789";
   std::string_view name = text;
-  std::optional<std::int64_t> count = parse_number<std::int64_t>(take_leading(name, digits));
+  const std::string_view whole = take_leading(name, digits);
   const std::string_view point = take_leading(name, ".");
   const std::string_view decimals = take_leading(name, digits);
-  if (point.size() != (decimals.empty() ? 0 : 1)) count.reset();
+  const bool is_well_formed = point.size() == (decimals.empty() ? 0 : 1);
+  const std::optional<std::int64_t> count = parse_number<std::int64_t>(is_well_formed ? whole : "");
   take_leading(name, " ");
   for (const Unit& unit : units) {
     if (unit.name != name || !count) continue;

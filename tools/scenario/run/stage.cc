@@ -12,7 +12,7 @@ namespace fencepost::scenario {
 namespace {
 
 // The virtual time at which every run begins: 2026-01-01, so that timestamps look like some.
-constexpr Instant epoch{std::chrono::seconds(1767225600)};
+constexpr Instant run_start{std::chrono::seconds(1767225600)};
 constexpr Duration latency = milliseconds(1);
 
 asio::awaitable<void> release_held(Actor* actor, std::string name, bool* is_done) {
@@ -35,7 +35,7 @@ minibroker::ClusterSettings cluster_settings(const Scenario& scenario, const Var
   if (defect) settings.era.defect = minibroker::find_defect(*defect).value();
   settings.broker_count = variant.brokers.value_or(scenario.brokers);
   settings.seed = seed.value_or(scenario.seed);
-  settings.start = epoch;
+  settings.start = run_start;
   settings.latency = latency;
   settings.topics = scenario.topics;
   for (const auto* map : {&scenario.settings, &variant.settings})
