@@ -281,6 +281,18 @@ std::optional<Leader> ClusterClient::known_leader(const TopicPartition& partitio
   return Leader{broker->second, leader->second.epoch, topic->second.id};
 }
 
+// A broker can lose a partition and regain it unnoticed. The epoch in between would then look new.
+void ClusterClient::confirm_leader(const TopicPartition& partition, const Connection& broker,
+                                   std::int32_t epoch) {
+  const auto topic = topics_.find(partition.topic);
+  if (topic == topics_.end()) return;
+  const auto known = topic->second.leaders.find(partition.partition);
+  if (known == topic->second.leaders.end() || known->second.epoch < 0) return;
+  for (const auto& [node, address] : brokers_)
+    if (epoch > known->second.epoch && to_string(address) == broker.address())
+      known->second = {node, epoch};
+}
+
 void ClusterClient::doubt_leader(const TopicPartition& partition) {
   const std::optional<Leader> leader = known_leader(partition);
   if (!leader.has_value()) return;

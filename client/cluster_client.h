@@ -84,6 +84,10 @@ class ClusterClient {
 
   // Asks for these topics (nothing: all that there are) and remembers the answer.
   Task<protocol::MetadataResponse> refresh_metadata(std::optional<std::vector<std::string>> topics);
+  // Notes that this broker has responded as the partition's leader in that epoch or a later one.
+  // Metadata of an earlier epoch is ignored from then on.
+  void confirm_leader(const TopicPartition& partition, const Connection& broker,
+                      std::int32_t epoch);
   // The brokers by node id, as the last answer named them.
   const std::map<std::int32_t, Address>& brokers() const { return brokers_; }
   // The id that Produce 13, Fetch 13 and others name the topic by; zero when the topic is not

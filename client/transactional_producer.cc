@@ -251,6 +251,10 @@ bool TransactionalProducer::is_in_transaction() const {
   return state_->is_in_transaction();
 }
 
+std::int64_t TransactionalProducer::acknowledged_offset(const TopicPartition& partition) const {
+  return state_->pipeline->acknowledged_offset(partition);
+}
+
 const TransactionalSession& TransactionalProducer::session() const {
   return *state_->session;
 }

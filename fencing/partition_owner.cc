@@ -19,10 +19,10 @@ client::TransactionalProducerOptions producer_options(const PartitionOwnerOption
 }
 
 // A leader that was cut off answers readers as before, and lacks what its successor has taken
-// since. Only a replicated write is sure to reach the true one, which the cluster client knows
-// after it. The second init() ends its transaction without it.
+// since. Only a replicated write is sure to reach the true one. Stale metadata can still lead back
+// to the other, so the recovery gets the write's offset. The second init() aborts the write.
 asio::awaitable<client::ProducerOutcome> find_true_leader(client::TransactionalProducer& producer,
-                                                          const PartitionOwnerOptions& options) {
+                                                          PartitionOwnerOptions& options) {
   client::ProducerOutcome begun = co_await producer.begin();
   if (!begun.ok()) co_return begun;
   protocol::NewRecord record;
@@ -30,6 +30,7 @@ asio::awaitable<client::ProducerOutcome> find_true_leader(client::TransactionalP
   record.key = SharedBytes::copy_of(takeover_probe_key);
   producer.append(options.snapshots, std::move(record));
   client::ProducerOutcome written = co_await producer.flush();
+  options.recovery.replicated_offset = producer.acknowledged_offset(options.snapshots);
   client::ProducerOutcome ended = co_await producer.init(options.recovery.should_stop);
   co_return written.ok() ? ended : written;
 }

@@ -221,6 +221,10 @@ Task<Progress> begin(ClusterClient& cluster, TopicPartition partition, RecoveryO
   Result<client::PartitionEnds> ends =
       co_await client::list_ends_within(cluster, partition, patience, options.should_stop);
   if (!ends) co_return ends.error();
+  if (ends->high_watermark <= options.replicated_offset)
+    co_return stalled("the leader of " + to_string(partition) + " is stale: its log ends at " +
+                      std::to_string(ends->high_watermark) + ", and offset " +
+                      std::to_string(options.replicated_offset) + " was replicated");
   progress.recovery.position = start.value();
   progress.recovery.last_stable_offset = ends->last_stable_offset;
   progress.recovery.target = options.bound == RecoveryBound::high_watermark

@@ -44,6 +44,9 @@ struct RecoveryOptions {
   [[no_unique_address]] std::function<void(const RecoveryProgress&)> on_progress = {};
   // If set, it gets every committed record in log order, and Recovery::snapshots stays empty.
   [[no_unique_address]] std::function<void(const protocol::Record&)> on_record = {};
+  // An offset that all in-sync replicas have acknowledged. A leader whose high watermark is not
+  // above it has been deposed, and the recovery fails as `stalled`.
+  std::int64_t replicated_offset = -1;
 };
 
 struct Recovery {
@@ -62,8 +65,8 @@ struct Recovery {
 // Reads the partition read_committed, without a group, from its start to the bound as it is now,
 // and on to where the log was stable by the last answer: a record that compaction removed before it
 // was read has its successor there. Asks the leader that the cluster client knows: who must miss
-// nothing although that one may be cut off writes first, as PartitionOwner does. Fails loudly
-// rather than return less. Errors, whose text says how far it came:
+// nothing although that one may be cut off writes first, as PartitionOwner does, and passes
+// that offset. Fails loudly rather than return less. Errors, whose text says how far it came:
 //   truncated  the log ends below the target, or has lost what was read already: what was promised
 //              is gone, waiting does not help
 //   stalled    no advance for the stall timeout, and why: whose transaction is open (producer id,

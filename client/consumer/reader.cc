@@ -24,13 +24,17 @@ Task<ListedOffset> list_offset(ClusterClient& cluster, TopicPartition partition,
   auto& topic = request.topics.emplace_back();
   topic.name = partition.topic;
   topic.partitions.push_back(std::move(wanted));
+  Result<std::shared_ptr<Connection>> leader = co_await cluster.leader_of(partition, options);
+  if (!leader) co_return leader.error();
   Result<protocol::ListOffsetsResponse> response =
-      co_await cluster.call_leader(partition, std::move(request), options);
+      co_await leader.value()->call(std::move(request), options);
   if (!response) co_return response.error();
   for (const auto& answer : response->topics) {
     if (answer.name != partition.topic) continue;
     for (const auto& it : answer.partitions) {
       if (it.partition_index != partition.partition) continue;
+      if (it.error_code == protocol::ErrorCode::none)
+        cluster.confirm_leader(partition, *leader.value(), it.leader_epoch);
       ListedOffset listed;
       listed.error_code = it.error_code;
       listed.offset = it.offset;

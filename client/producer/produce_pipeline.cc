@@ -308,6 +308,8 @@ asio::awaitable<void> ProducePipeline::send(std::shared_ptr<ProducePipeline> sel
       continue;
     }
     const auto* answer = answer_for(*response, queue->partition);
+    if (answer != nullptr && answer->error_code == ErrorCode::none)
+      queue->acknowledged_offset = answer->base_offset;
     if (answer != nullptr)
       self->settle(*queue, batch, answer->error_code);
     else
@@ -317,6 +319,11 @@ asio::awaitable<void> ProducePipeline::send(std::shared_ptr<ProducePipeline> sel
   }
   self->changed_.set();
   self->pump();
+}
+
+std::int64_t ProducePipeline::acknowledged_offset(const TopicPartition& partition) const {
+  const auto found = queues_.find(partition);
+  return found == queues_.end() ? -1 : found->second->acknowledged_offset;
 }
 
 void ProducePipeline::settle(Queue& queue, const std::shared_ptr<Batch>& batch, ErrorCode code) {

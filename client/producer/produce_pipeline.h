@@ -60,6 +60,8 @@ class ProducePipeline : public std::enable_shared_from_this<ProducePipeline> {
   asio::awaitable<void> shut_down();
 
   const std::optional<ProducerOutcome>& failure() const { return failure_; }
+  // The base offset of the batch that the partition's leader acknowledged last; -1 without one.
+  std::int64_t acknowledged_offset(const TopicPartition& partition) const;
   // Whether something has reached, or may have reached, a broker since begin_transaction().
   bool has_sent() const { return has_sent_; }
   // Whether a sequence was used that its partition may not hold, or a batch may still arrive: the
@@ -81,6 +83,7 @@ class ProducePipeline : public std::enable_shared_from_this<ProducePipeline> {
     bool is_repeating = false;        // one at a time until the repeated one is in
     int in_flight = 0;
     Instant not_before{};
+    std::int64_t acknowledged_offset = -1;
   };
 
   struct Lane {

@@ -128,6 +128,65 @@ TEST_CASE("A takeover believed a leader that was cut off, and missed what was wr
   CHECK(text_of(world.take_over(*second).recovery) == "k0=w");
 }
 
+TEST_CASE("Stale metadata led a takeover back to a deposed leader", "[fencing]") {
+  using minibroker::sim::Party;
+  // Before the end of the log is known, or after.
+  const ApiKey interrupted = GENERATE(ApiKey::offset_fetch, ApiKey::fetch);
+  OwnerWorld world("4.4", std::chrono::microseconds(500), 3);
+  world.unattended_session_timeout = std::chrono::minutes(5);
+  const auto elect = [&world](int broker) {
+    world.brokers().elect("state", 0, minibroker::Election::clean, broker, world.now());
+    world.world->advance(std::chrono::seconds(1));
+    REQUIRE(world.partition("state", 0).leader_id == broker);
+  };
+  Member member(world, "member");
+  member.join();
+  const auto first = world.owner(member);
+  world.take_over(*first);
+  CHECK(world.write(*first, "k0", "v").ok());
+  for (const auto& [type, key] : {std::pair(minibroker::CoordinatorType::transaction, "x-state-0"),
+                                  std::pair(minibroker::CoordinatorType::group, "g")})
+    world.brokers().move_coordinator(type, key, 3, world.now());
+
+  // The successor knows broker 2 as the leader, and misses the epoch of broker 1.
+  elect(2);
+  Member successor(world, "successor");
+  REQUIRE(world.run(successor.data.leader_of({"state", 0})).ok());
+  elect(1);
+  for (const Party& party : {Party::controller(), Party::broker(2), Party::broker(3),
+                             Party::client("member"), Party::client("member-data")})
+    world.brokers().cut(Party::broker(1), party, world.now());
+  world.world->advance(std::chrono::seconds(20));
+  elect(2);
+  WriteOutcome outcome = world.write(*first, "k0", "w");
+  if (outcome.status == WriteStatus::aborted) outcome = world.write(*first, "k0", "w");
+  REQUIRE(outcome.ok());
+
+  PartitionOwnerOptions options;
+  options.recovery.fetch_bytes_max = 1;
+  const auto second = world.owner(successor, options);
+  world.brokers().faults().add({.action = FaultAction::hold,
+                                .name = "late",
+                                .api_key = interrupted,
+                                .client_id = "successor-data"});
+  const auto taking = world.start(second->take_over());
+  world.world->run_until([&world] { return world.brokers().held_count("late") > 0; });
+  // As the task of another partition may; broker 1 responds.
+  const auto metadata = world.run(successor.data.refresh_metadata(std::nullopt));
+  REQUIRE(metadata->brokers.size() == 3);
+  world.brokers().release("late", world.now());
+  world.world->run_until([&taking] { return taking->has_value(); });
+  const Result<TakenOver>& taken = taking->value();
+  const std::string result = taken ? text_of(taken->recovery) : taken.error().text;
+  if (interrupted == ApiKey::fetch) {
+    CHECK(result == "k0=w");
+  } else {
+    REQUIRE_THAT(result, Catch::StartsWith("the leader of state-0 is stale"));
+    CHECK(taken.error().kind == ErrorKind::stalled);
+    CHECK(text_of(world.take_over(*world.owner(successor)).recovery) == "k0=w");
+  }
+}
+
 TEST_CASE("A takeover that the brokers' settings do not allow is refused, not stalled",
           "[fencing]") {
   OwnerWorld world;

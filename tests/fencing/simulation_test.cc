@@ -29,6 +29,14 @@ TEST_CASE("A worker does not exit when Kafka 4.0 or 4.1 fences its rejoin", "[si
   CHECK(report.ok());
 }
 
+TEST_CASE("A deposed leader's short log is not taken for a truncation", "[simulation]") {
+  SimulationOptions options{.runs = 1};
+  options.seed = 7962;
+  const SimulationReport report = simulate(options);
+  INFO(to_string(report));
+  CHECK(report.ok());
+}
+
 TEST_CASE("An offset that is lost with a dropped marker is blamed on Kafka", "[simulation]") {
   SimulationOptions options{.runs = 1};
   options.seed = 69475;
