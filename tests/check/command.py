@@ -73,8 +73,13 @@ def case_fence() -> None:
 
 
 def case_no_fence() -> None:
-    program = [*WORKER, "--fence", "none", "--commit-interval", "100ms"]
+    program = [*WORKER, "--fence", "none"]
     assert "02-two-owners" in check("--only freeze:before:Produce", program, 1)
+
+
+def case_first_transaction() -> None:
+    only = "--only cold+error=GROUP_AUTHORIZATION_FAILED:before:TxnOffsetCommit"
+    assert "records lost" in check(only, relay("--mistake", "no-first-rewind"), 1)
 
 
 def case_signals() -> None:

@@ -72,7 +72,7 @@ TEST_CASE("every planned trial and combination can be replayed by its name", "[c
   std::set<Action> actions;
   for (const Faults& faults : trials) {
     REQUIRE((parse_faults(name_of(faults)).value() == faults));
-    actions.insert(faults.back().action);
+    for (const Fault& it : faults) actions.insert(it.action);
   }
   REQUIRE(actions.size() == static_cast<std::size_t>(Action::late_duplicate) + 1);
 }
@@ -80,7 +80,7 @@ TEST_CASE("every planned trial and combination can be replayed by its name", "[c
 TEST_CASE("the plan has only faults that fit the program and the options", "[check]") {
   Options options = relay_options();
   options.only = {"*:after:Produce", "*EndTxn"};
-  options.skip = {"burst*", "error=*", "move-*"};
+  options.skip = {"burst*", "cold*", "error=*", "move-*"};
   options.is_single_instance = true;
   std::set<std::string_view> names;
   for (const Faults& it : plan_trials(options, profile_sending({ApiKey::fetch, ApiKey::produce})))
@@ -99,7 +99,7 @@ TEST_CASE("a late EndTxn is excused only without KIP-890", "[check]") {
 TEST_CASE("malformed and impossible faults are refused", "[check]") {
   const char* name =
       GENERATE("", "kil", "kill+", "kill:EndTxn", "kill:after:End", "kill:after:EndTxn@0",
-               "timeout", "kill+burst", "burst:after:Fetch",
+               "timeout", "kill+burst", "kill+cold", "burst:after:Fetch",
                "error=ILLEGAL_GENERATION:before:Produce", "late-duplicate:after:EndTxn");
   REQUIRE_FALSE(parse_faults(name).ok());
 }

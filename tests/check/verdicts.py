@@ -32,6 +32,7 @@ CAUSES = {
     "one-partition": "offsets-incomplete or reprocessed",
     "position": "offsets-ahead-of-output",
     "no-rewind": "no-rewind",
+    "no-first-rewind": "no-rewind",
     "no-generation": "no-generation",
     "ignore-revoke": "commit-across-rebalance",
     "redo-timeout": "commit-outcome-unknown",

@@ -122,7 +122,7 @@ Guess guess_from_transactions(const Violation& it) {
     return Diagnosis{"no-rewind",
                      "After a failed transaction, the program did not fetch its input again and "
                      "committed later offsets. An abort does not move the consumer: seek back to "
-                     "the committed offsets.",
+                     "the committed offsets, or to the beginning where there is none.",
                      "10-unstable-offsets", seen};
   if (!may_have(it, Harm::duplicated)) return std::nullopt;
   if (History seen = commit_without_offsets(it.history); !seen.empty())

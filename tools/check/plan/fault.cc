@@ -26,6 +26,7 @@ constexpr auto action_words = std::to_array<ActionWords>({
     {"open-input-abort", "keep a transaction open in the input, and abort it later"},
     {"open-input-commit", "keep a transaction open in the input, and commit it later"},
     {"burst", "send a burst of input"},
+    {"cold", "start without committed offsets"},
     {"restart", "restart the program with SIGTERM"},
     {"kill", "kill the program"},
     {"error", "respond with ", true},
@@ -115,7 +116,7 @@ Result<Fault> parse_fault(std::string text) {
   if (!where && words->needs_point)
     return invalid_argument(fmt::format("{0} needs a request, as in {0}:before:EndTxn", text));
   if (!where) return Fault{action};
-  if (changes_input(action)) return invalid_argument(text + " takes no request");
+  if (opens_trial(action)) return invalid_argument(text + " takes no request");
   const Result<Point> point = parse_point(*where);
   if (!point) return point.error();
   if (action == Action::late_duplicate &&
@@ -188,7 +189,7 @@ Result<Faults> parse_faults(std::string_view name) {
   for (const std::string& part : split_at(name, '+')) {
     const Result<Fault> fault = parse_fault(part);
     if (!fault) return fault.error();
-    if (changes_input(fault->action) && !faults.empty())
+    if (opens_trial(fault->action) && !faults.empty())
       return invalid_argument(part + " must be the first fault of a trial");
     faults.push_back(*fault);
   }

@@ -18,6 +18,7 @@ enum class Action {
   open_input_abort,
   open_input_commit,
   burst,
+  cold,
   restart,
   kill,
   error,
@@ -63,8 +64,9 @@ struct InjectableError {
 };
 std::span<const InjectableError> injectable_errors();
 
-constexpr bool changes_input(Action action) {
-  return action <= Action::burst;
+// These shape the input or the start, so only a trial's first fault can be one.
+constexpr bool opens_trial(Action action) {
+  return action <= Action::cold;
 }
 constexpr bool needs_second_instance(Action action) {
   return action == Action::join || action == Action::leave || action == Action::freeze;

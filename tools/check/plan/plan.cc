@@ -45,7 +45,9 @@ class Planner {
     for (const char* name :
          {"kill", "freeze", "open-input-commit", "burst", "burst+join:after:Produce",
           "burst+error=TOPIC_AUTHORIZATION_FAILED:before:Produce@2",
-          "burst+disconnect:before:Produce", "kill:after:Produce+kill:after:EndTxn",
+          "burst+disconnect:before:Produce", "cold+error=TOPIC_AUTHORIZATION_FAILED:before:Produce",
+          "cold+kill:after:Produce", "cold+freeze:before:EndTxn",
+          "cold+expire-session:after:Produce", "kill:after:Produce+kill:after:EndTxn",
           "late-duplicate:before:EndTxn", "late-duplicate:before:EndTxn+kill"})
       add_named(name);
     // The longest trials start early, so that the check does not end by waiting for them.
@@ -70,6 +72,7 @@ class Planner {
              "error=TOPIC_AUTHORIZATION_FAILED:before:Produce",
              "error=GROUP_AUTHORIZATION_FAILED:before:TxnOffsetCommit",
              "error=UNKNOWN_SERVER_ERROR:before:Produce",
+             "cold+error=GROUP_AUTHORIZATION_FAILED:before:TxnOffsetCommit",
              "disconnect:after:Produce",
              "expire-session:after:Produce",
              "expire-transaction:before:EndTxn",
@@ -177,7 +180,7 @@ Faults draw_combination(const std::vector<Faults>& plan, Random& random) {
   std::vector<Faults> parts;
   Faults openings;
   for (Faults trial : plan) {
-    if (changes_input(trial.front().action)) {
+    if (opens_trial(trial.front().action)) {
       openings.push_back(trial.front());
       trial.erase(trial.begin());
     }

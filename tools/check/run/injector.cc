@@ -67,6 +67,11 @@ class Injector {
       held_ = entry;
     }
     if (entry == held_ || (is_stalling_ && is_at_point(*entry, phase))) return true;
+    if (holds_fetches_ && entry->slot == Slot::a) {
+      if (entry->is(ApiKey::fetch)) return true;
+      knows_eviction_ |=
+          phase == Phase::after && is_heartbeat(entry->request.api_key) && !entry->succeeded();
+    }
     if (phase != Phase::before) return false;
     if (entry->slot == Slot::b) {
       const bool is_join =
@@ -109,7 +114,7 @@ class Injector {
 
   bool act() {
     if (fault_.action == Action::kill) let_offsets_overtake();
-    bed_.note(EntryKind::fault, changes_input(fault_.action) ? "" : supervisor_.process(Slot::a),
+    bed_.note(EntryKind::fault, opens_trial(fault_.action) ? "" : supervisor_.process(Slot::a),
               describe({fault_}));
     switch (fault_.action) {
       case Action::aborted_input:
@@ -118,6 +123,7 @@ class Injector {
         write_input_transaction();
         break;
       case Action::burst:  // it is the next wave of this trial's input
+      case Action::cold:   // the trial has no warm-up
         break;
       case Action::restart:
         supervisor_.terminate(Slot::a);
@@ -229,11 +235,24 @@ class Injector {
         bed_.wait_until([this] { return bed_.view(Slot::b).is_reading && bed_.is_settled(); });
     bed_.note(EntryKind::fault, supervisor_.process(Slot::a),
               has_successor ? "thaws, now that a successor has taken over" : "thaws");
+    thaw();
+    return has_successor;
+  }
+
+  // A zombie that reads on would catch up with its successor, and so repair what its stale write
+  // did to the last value of a key. Its fetches are slow until it learns that it is no member.
+  void thaw() {
+    const Testbed::Condition is_done = has_rejoined();
+    const Duration limit = bed_.setup().known->joins_group() ? rebalance_wait : 1s + bed_.latency();
+    holds_fetches_ = fault_.point && point_.api == ApiKey::produce && point_.phase == Phase::before;
     held_.reset();
     supervisor_.set_frozen(Slot::a, false);
-    bed_.wait_at_most(bed_.setup().known->joins_group() ? rebalance_wait : 1s + bed_.latency(),
-                      has_rejoined());
-    return has_successor;
+    if (holds_fetches_) {
+      bed_.wait_at_most(limit, [&] { return knows_eviction_ || is_done(); });
+      bed_.wait_at_most(300ms, is_done);
+      holds_fetches_ = false;
+    }
+    bed_.wait_at_most(limit, is_done);
   }
 
   void stop_second_instance() {
@@ -293,6 +312,8 @@ class Injector {
   bool holds_join_ = false;
   bool has_join_waiting_ = false;
   bool holds_heartbeat_ = false;
+  bool holds_fetches_ = false;
+  bool knows_eviction_ = false;
   std::optional<Instant> heartbeat_release_;
 };
 

@@ -143,8 +143,8 @@ Run run_trial(const RunSetup& setup, const Faults& faults, const Judge& judge) {
   bed.feed();
   // Some clients commit the offsets of the second wave's markers in a transaction without output,
   // where a fault would be wasted. So that wave joins the warm-up, if it can be spared.
-  if (!changes_input(faults.front().action) && bed.waves_left() > 3 * faults.size()) bed.feed();
-  if (!strikes_at_startup(faults.front())) bed.settle();
+  if (!opens_trial(faults.front().action) && bed.waves_left() > 3 * faults.size()) bed.feed();
+  if (!strikes_at_startup(faults.front()) && !has_action(faults, Action::cold)) bed.settle();
   bool has_reached_faults = true;
   for (const Fault& fault : faults) has_reached_faults &= inject(bed, fault);
   // A client may raise an ignored error on the next send, so the program gets to commit first.
