@@ -81,6 +81,8 @@ Result<void> make_opponent(const ConformOptions& options, Sides& sides) {
       fmt::print("  as the cluster: {}\n", escape_controls(note));
   }
   sides.one.known.join_delay = opponent->settings.group_initial_rebalance_delay;
+  if (opponent->settings.era.paces_assignments)
+    sides.one.known.assignment_interval = opponent->settings.group_consumer_assignment_interval;
   sides.other_side = conform::make_simulated_side(std::move(opponent->settings));
   return {};
 }

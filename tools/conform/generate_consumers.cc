@@ -24,8 +24,11 @@ void Generator::consumer_heartbeat(const std::string& member) {
                                           {"join", "join", "leave", "leave for now", "stale",
                                            "future", "earlier", "no such epoch"});
   initialized_.insert("consumer " + member);
+  // After a refused join, only z lets the broker choose its id: range orders dynamic members by
+  // member id, and a static one by its instance id.
+  const bool names_itself = how == "join" && (is_new || member != "z");
   json body = {{"groupId", mostly("~h", 96, {"~g"})},
-               {"memberId", how == "join" && is_new ? "~" + member : "$member " + member}};
+               {"memberId", names_itself ? "~" + member : "$member " + member}};
   if (member == "z") body["instanceId"] = chance(95) ? "~i" : "~j";
   body["memberEpoch"] = how == "join"            ? json(0)
                         : how == "leave"         ? json(-1)

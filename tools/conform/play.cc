@@ -60,7 +60,8 @@ class Play {
        const std::string& prefix)
       : program_(program),
         players_{Player(*one.side, one.known, prefix), Player(*other.side, other.known, prefix)},
-        join_delay_(std::max(one.known.join_delay, other.known.join_delay)) {
+        join_delay_(std::max(one.known.join_delay, other.known.join_delay)),
+        assignment_interval_(one.known.assignment_interval) {
     // Time in this process costs nothing, so that side is asked first whether anything waits.
     if (other.side->is_simulated()) first_ = 1;
   }
@@ -83,6 +84,7 @@ class Play {
     const Step& step = program_.steps[index];
     const std::string connection = Player::connection_of(step);
     if (waiting_.contains(connection)) return;
+    if (step.api == protocol::ApiKey::consumer_group_heartbeat) avoid_end_of_assignment_interval();
     const std::array<Instant, 2> began{players_[0].side().now(), players_[1].side().now()};
     for (Player& player : players_) player.begin(step);
     played_.exchanges.resize(index + 1);
@@ -98,7 +100,20 @@ class Play {
     if (answers[0])
       for (Player& player : players_) settle(player, step);
     keep_pace(began);
+    if (step.api == protocol::ApiKey::consumer_group_heartbeat) last_heartbeat_ = clock();
     look_at_waiting();
+  }
+
+  Instant clock() { return players_[0].side().now(); }
+
+  // The two clocks differ a little, so a heartbeat near the end of the interval could get a new
+  // assignment on one side only. Heartbeats come in series well within it, and well apart.
+  void avoid_end_of_assignment_interval() {
+    if (series_began_ && clock() - *series_began_ < assignment_interval_ / 2) return;
+    const Duration pause = last_heartbeat_ + assignment_interval_ * 11 / 10 - clock();
+    if (series_began_ && pause > Duration())
+      for (Player& player : players_) player.side().pass(pause);
+    series_began_ = clock();
   }
 
   Answers take(const std::string& connection, bool may_wait) {
@@ -192,6 +207,9 @@ class Play {
   const Program& program_;
   std::array<Player, 2> players_;
   Duration join_delay_;
+  Duration assignment_interval_;
+  std::optional<Instant> series_began_;  // of ConsumerGroupHeartbeats, on the first side's clock
+  Instant last_heartbeat_{};
   std::size_t first_ = 0;
   std::map<std::string, std::size_t> waiting_;  // steps, by connection
   bool is_stuck_ = false;

@@ -40,7 +40,8 @@ struct Acquaintance {
   Offer offer;
   client::Address address;  // of the broker that leads the topics of all programs
   int broker_id = 0;
-  Duration join_delay{};  // group.initial.rebalance.delay.ms, as far as it is known
+  Duration join_delay{};           // group.initial.rebalance.delay.ms, as far as it is known
+  Duration assignment_interval{};  // group.consumer.assignment.interval.ms, likewise
 };
 
 // Asks what the cluster offers, and has it create the coordinators' topics and load them, so that
