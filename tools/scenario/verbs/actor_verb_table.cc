@@ -479,7 +479,7 @@ constexpr std::array all_verbs{
 std::span<const VerbSpec> actor_verbs() {
   static const std::vector<VerbSpec> verbs = [] {
     std::vector<VerbSpec> joined(all_verbs.begin(), all_verbs.end());
-    joined.insert(joined.end(), operator_verbs().begin(), operator_verbs().end());
+    for (const VerbSpec& verb : operator_verbs()) joined.push_back(verb);
     return joined;
   }();
   return verbs;
