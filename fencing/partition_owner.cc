@@ -19,10 +19,9 @@ client::TransactionalProducerOptions producer_options(const PartitionOwnerOption
 }
 
 // A leader that was cut off answers readers as before, and lacks what its successor has taken
-// since. Only a replicated write is sure to reach the true one. Stale metadata can still lead back
-// to the other, so the recovery gets the write's offset. The second init() aborts the write.
+// since. Only a replicated write is sure to reach the true one. The second init() aborts the write.
 asio::awaitable<client::ProducerOutcome> find_true_leader(client::TransactionalProducer& producer,
-                                                          PartitionOwnerOptions& options) {
+                                                          const PartitionOwnerOptions& options) {
   client::ProducerOutcome begun = co_await producer.begin();
   if (!begun.ok()) co_return begun;
   protocol::NewRecord record;
@@ -30,7 +29,6 @@ asio::awaitable<client::ProducerOutcome> find_true_leader(client::TransactionalP
   record.key = SharedBytes::copy_of(takeover_probe_key);
   producer.append(options.snapshots, std::move(record));
   client::ProducerOutcome written = co_await producer.flush();
-  options.recovery.replicated_offset = producer.acknowledged_offset(options.snapshots);
   client::ProducerOutcome ended = co_await producer.init(options.recovery.should_stop);
   co_return written.ok() ? ended : written;
 }
@@ -83,6 +81,8 @@ Task<TakenOver> PartitionOwner::fence_and_read() {
   if (!taken.ok()) co_return client::error_of(taken);
   taken = co_await find_true_leader(producer_, options_);
   if (!taken.ok()) co_return client::error_of(taken);
+  // Stale metadata can still lead to a deposed leader, whose log ends before that write.
+  options_.recovery.replicated_offset = producer_.acknowledged_offset(options_.snapshots);
   co_return co_await read_partition_state(cluster_, options_);
 }
 
