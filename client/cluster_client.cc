@@ -281,7 +281,8 @@ std::optional<Leader> ClusterClient::known_leader(const TopicPartition& partitio
   return Leader{broker->second, leader->second.epoch, topic->second.id};
 }
 
-// A broker can lose a partition and regain it unnoticed. The epoch in between would then look new.
+// A broker can lose and regain the leadership between two Metadata responses. Without its current
+// leader epoch, stale metadata that names the leader in between would be accepted as newer.
 void ClusterClient::confirm_leader(const TopicPartition& partition, const Connection& broker,
                                    std::int32_t epoch) {
   const auto topic = topics_.find(partition.topic);

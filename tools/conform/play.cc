@@ -107,7 +107,8 @@ class Play {
   Instant clock() { return players_[0].side().now(); }
 
   // The two clocks differ a little, so a heartbeat near the end of the interval could get a new
-  // assignment on one side only. Heartbeats come in series well within it, and well apart.
+  // assignment on one side only. So a series of heartbeats lasts at most half an interval, and the
+  // next series starts more than one interval after it.
   void avoid_end_of_assignment_interval() {
     if (series_began_ && clock() - *series_began_ < assignment_interval_ / 2) return;
     const Duration pause = last_heartbeat_ + assignment_interval_ * 11 / 10 - clock();

@@ -239,8 +239,8 @@ class Injector {
     return has_successor;
   }
 
-  // A zombie that reads on would catch up with its successor, and so repair what its stale write
-  // did to the last value of a key. Its fetches are slow until it learns that it is no member.
+  // A zombie that keeps consuming would catch up with its successor and overwrite its own stale
+  // value, which hides the bug. So its Fetch requests are held until a heartbeat fails.
   void thaw() {
     const Testbed::Condition is_done = has_rejoined();
     const Duration limit = bed_.setup().known->joins_group() ? rebalance_wait : 1s + bed_.latency();
