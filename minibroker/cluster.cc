@@ -1,6 +1,6 @@
 #include "minibroker/cluster.h"
 
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
 #include "minibroker/controller/topic_name.h"
 #include "minibroker/disk/cluster_files.h"
 #include "minibroker/sim/world.h"

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "minibroker/config/defects.h"
+#include "minibroker/defects.h"
 #include "protocol/api.h"
 
 namespace fencepost::minibroker {

@@ -1,7 +1,9 @@
 minibroker_sources = files(
   'cluster.cc',
+  'defects.cc',
   'era.cc',
 )
+subdir('base')
 subdir('broker')
 subdir('config')
 subdir('controller')
@@ -12,6 +14,7 @@ subdir('group')
 subdir('handlers')
 subdir('quota')
 subdir('security')
+subdir('faults')
 subdir('sim')
 
 # Patterns of subscriptions, and the hash that consumer groups keep of their topics.

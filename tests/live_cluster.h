@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "client/cluster_client.h"
-#include "tools/scenario/run/world.h"
+#include "tools/simulation/world.h"
 
 namespace fencepost::tests {
 

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <optional>
 #include <set>
 #include <sstream>
 
@@ -39,6 +40,38 @@ const std::map<std::string, std::vector<std::string>> arrows = {
     {"tools", {"protocol", "client", "fencing", "minibroker", "minibroker/server", "tools"}},
     {"tests",
      {"protocol", "client", "fencing", "minibroker", "minibroker/server", "tools", "tests"}},
+};
+
+// The floors of a folder, from the top. A subfolder, or a file beside the subfolders, may include
+// only itself and lower floors.
+const std::map<std::string, std::vector<std::set<std::string>>> floors = {
+    {"tools",
+     {
+         {"main.cc"},
+         {"commands"},
+         {"bench", "check", "conform", "packaging", "serve", "torture", "txn", "wire"},
+         {"course"},
+         {"scenario"},
+         {"real_cluster"},
+         {"simulation"},
+         {"faults"},
+         {"cli"},
+         {"process"},
+     }},
+    {"minibroker",
+     {
+         {"server", "cluster.cc", "defects.cc", "era.cc"},
+         {"disk"},
+         {"sim"},
+         {"cluster.h", "handlers"},
+         {"broker"},
+         {"controller", "group", "transaction"},
+         {"config", "log", "quota"},
+         {"base", "faults", "settings.h"},
+         {"security"},
+         {"behaviours.h", "era.h", "events.h"},
+         {"defects.h", "releases.h"},
+     }},
 };
 
 // Libraries that only some folders may use, by how their headers begin.
@@ -90,6 +123,24 @@ const std::vector<SourceFile>& sources() {
   return loaded;
 }
 
+// "tools/cli/table.h" gives "tools" for 0 and "cli" for 1.
+std::string part_of(const std::string& path, int index) {
+  const fs::path parts(path);
+  return *std::next(parts.begin(), index);
+}
+
+std::optional<std::size_t> floor_of(const std::string& path) {
+  const auto& all = floors.at(part_of(path, 0));
+  for (std::size_t floor = 0; floor < all.size(); ++floor)
+    if (all[floor].contains(part_of(path, 1))) return floor;
+  return std::nullopt;
+}
+
+bool keeps_to_floors(const std::string& source, const std::string& included) {
+  if (part_of(source, 0) != part_of(included, 0)) return true;
+  return part_of(source, 1) == part_of(included, 1) || floor_of(source) < floor_of(included);
+}
+
 // Every violation in one message: a test that shows one at a time is no help.
 void require_none(const std::vector<std::string>& violations) {
   std::string all;
@@ -112,6 +163,20 @@ TEST_CASE("Includes follow the arrows between the folders", "[tidy]") {
     }
   }
   REQUIRE(sources().size() > 100);
+  require_none(violations);
+}
+
+TEST_CASE("Includes within tools and minibroker point to lower floors", "[tidy]") {
+  std::vector<std::string> violations;
+  for (const SourceFile& source : sources()) {
+    if (!floors.contains(part_of(source.path, 0))) continue;
+    if (!floor_of(source.path)) violations.push_back(source.path + " is on no floor");
+    for (const std::string& include : includes_of(source.text)) {
+      if (!include.starts_with('"')) continue;
+      if (!keeps_to_floors(source.path, include.substr(1, include.size() - 2)))
+        violations.push_back(source.path + " includes " + include);
+    }
+  }
   require_none(violations);
 }
 
@@ -215,23 +280,12 @@ TEST_CASE("A header, and a source without one, opens with what it is", "[tidy]")
 }
 
 TEST_CASE("The top level holds nothing but what the layout names", "[tidy]") {
-  const std::set<std::string> allowed = {".cache",
-                                         ".ci",
-                                         ".clang-format",
-                                         ".clang-tidy",
-                                         ".git",
-                                         ".gitignore",
-                                         "README.md",
-                                         "client",
-                                         "fencing",
-                                         "meson.build",
-                                         "minibroker",
-                                         "protocol",
-                                         "scenarios",
-                                         "tests",
-                                         "tools",
-                                         "LICENSE",
-                                         "meson_options.txt",
+  const std::set<std::string> allowed = {".cache",          ".ci",         ".clang-format",
+                                         ".clang-tidy",     ".git",        ".gitignore",
+                                         "CONTRIBUTING.md", "README.md",   "client",
+                                         "fencing",         "meson.build", "minibroker",
+                                         "protocol",        "scenarios",   "tests",
+                                         "tools",           "LICENSE",     "meson_options.txt",
                                          "pyproject.toml"};
   std::vector<std::string> violations;
   for (const auto& entry : fs::directory_iterator(FENCEPOST_SOURCE_ROOT)) {
@@ -242,6 +296,15 @@ TEST_CASE("The top level holds nothing but what the layout names", "[tidy]") {
 }
 
 // ---- the rules' own eyes
+
+TEST_CASE("An include may not point up or sideways", "[tidy]") {
+  CHECK(keeps_to_floors("tools/check/runner.cc", "tools/cli/table.h"));
+  CHECK(keeps_to_floors("tools/check/runner.cc", "tools/check/run/trial.h"));
+  CHECK_FALSE(keeps_to_floors("tools/cli/table.cc", "tools/commands/run.h"));
+  CHECK_FALSE(keeps_to_floors("tools/check/runner.cc", "tools/txn/tables.h"));
+  CHECK_FALSE(keeps_to_floors("minibroker/era.h", "minibroker/cluster.h"));
+  CHECK_FALSE(keeps_to_floors("tools/check/runner.cc", "tools/unlisted/part.h"));
+}
 
 TEST_CASE("Comments and literals are no code", "[tidy]") {
   CHECK(without_comments_and_literals("a; // pid\nb /* x\ny */ c") == "a;       \nb     \n     c");

@@ -9,15 +9,15 @@
 #include <system_error>
 #include <vector>
 
+#include "tools/cli/complain.h"
+#include "tools/cli/exit_code.h"
 #include "tools/commands/api.h"
 #include "tools/commands/bench.h"
 #include "tools/commands/check.h"
-#include "tools/commands/complain.h"
 #include "tools/commands/conform.h"
 #include "tools/commands/course.h"
 #include "tools/commands/decode.h"
 #include "tools/commands/encode.h"
-#include "tools/commands/exit_code.h"
 #include "tools/commands/explore.h"
 #include "tools/commands/grade.h"
 #include "tools/commands/labs.h"

@@ -4,7 +4,11 @@
 # in the broker.
 hardly_optimised = get_option('optimization') == '3' ? ['optimization=1'] : []
 
+subdir('process')
+subdir('cli')
+subdir('faults')
 subdir('simulation')
+subdir('real_cluster')
 
 scenario_sources = files(
   'scenario/engine.cc',
@@ -15,8 +19,9 @@ subdir('scenario/verbs')
 subdir('scenario/run')
 subdir('scenario/report')
 subdir('scenario/properties')
-subdir('explore')
-scenario_dependencies = [minibroker_server, client, fencing, simulation, dependency('fmt'), dependency('yaml-cpp'),
+subdir('scenario/explore')
+subdir('scenario/kafka')
+scenario_dependencies = [minibroker_server, client, fencing, real_cluster, dependency('fmt'), dependency('yaml-cpp'),
   dependency('nlohmann_json')]
 # The tables have names of their own for the types of arguments.
 verbs_lib = static_library('verbs', 'scenario/verbs/actor_verb_table.cc', 'scenario/verbs/verbs.cc',
@@ -34,20 +39,18 @@ wire_sources = files(
   'wire/lines.cc',
   'wire/message_lookup.cc',
   'wire/printer.cc',
-  'wire/read_input.cc',
   'wire/decode_segment.cc',
   'wire/file_name.cc',
   'wire/text_files.cc',
 )
-wire_dependencies = [protocol, dependency('fmt'), dependency('nlohmann_json')]
+wire_dependencies = [cli]
 wire_lib = static_library('wire', wire_sources, dependencies: wire_dependencies)
 wire = declare_dependency(link_with: wire_lib, dependencies: wire_dependencies)
 
-subdir('kafka')
-subdir('grade')
-subdir('engine')
-subdir('page')
-subdir('labs')
+subdir('scenario/page')
+subdir('scenario/labs')
+subdir('course/grade')
+subdir('course/engine')
 subdir('course')
 
 torture_parts = declare_dependency(dependencies: [fencing_example],
@@ -57,7 +60,7 @@ torture_parts = declare_dependency(dependencies: [fencing_example],
 subdir('check')
 
 conform_sources = files(
-  'commands/cluster_command.cc',
+  'cli/cluster_command.cc',
 )
 subdir('conform')
 conform_dependencies = [scenario, dependency('CLI11')]
@@ -65,9 +68,9 @@ conform_lib = static_library('conform', conform_sources, dependencies: conform_d
   override_options: hardly_optimised)
 conform = declare_dependency(link_with: conform_lib, dependencies: conform_dependencies)
 
-tables_dependencies = [client, dependency('nlohmann_json')]
+tables_dependencies = [cli, client]
 tables = declare_dependency(dependencies: tables_dependencies,
-  link_with: static_library('tables', 'commands/table.cc', 'txn/tables.cc', dependencies: tables_dependencies))
+  link_with: static_library('tables', 'txn/tables.cc', dependencies: tables_dependencies))
 
 tools_sources = []
 subdir('serve')
@@ -81,19 +84,19 @@ tools_sources += files(
   'bench/experiments.cc',
   'commands/explore.cc',
   'commands/conform.cc',
-  'commands/conform_failures.cc',
-  'commands/topic_cleaner.cc',
-  'commands/explore_table.cc',
+  'conform/failures.cc',
+  'conform/topic_cleaner.cc',
+  'scenario/explore/explore_table.cc',
   'commands/grade.cc',
   'commands/course.cc',
   'main.cc',
   'commands/probe.cc',
   'commands/recover.cc',
   'commands/run.cc',
-  'commands/scenario_files.cc',
-  'commands/security_options.cc',
+  'scenario/labs/scenario_files.cc',
+  'serve/security_options.cc',
   'commands/serve.cc',
-  'commands/topics.cc',
+  'cli/topics.cc',
   'commands/torture.cc',
   'torture/proxy.cc',
   'torture/topics.cc',
@@ -112,4 +115,4 @@ tools_sources += files(
   'torture/simulated.cc',
   'commands/labs.cc',
 )
-tools_dependencies = [check, client, fencing_example, torture_parts, minibroker_server, conform, course, grade_batch, labs, page, real_kafka, scenario, tables, wire, dependency('fmt'), dependency('CLI11')]
+tools_dependencies = [check, client, fencing_example, torture_parts, minibroker_server, conform, course, grade_batch, labs, page, scenario, tables, wire, dependency('fmt'), dependency('CLI11')]

@@ -1,6 +1,6 @@
 #include "minibroker/broker/broker.h"
 
-#include "minibroker/handlers/handlers.h"
+#include "minibroker/broker/handler_calls.h"
 #include "protocol/base/text.h"
 
 namespace fencepost::minibroker {

@@ -25,10 +25,10 @@
 #include "minibroker/broker/log_maintenance.h"
 #include "minibroker/broker/operations.h"
 #include "minibroker/broker/replicas.h"
+#include "minibroker/faults/cut_points.h"
 #include "minibroker/group/coordinator.h"
 #include "minibroker/quota/throttle.h"
 #include "minibroker/security/sasl_exchange.h"
-#include "minibroker/sim/cut_points.h"
 #include "minibroker/transaction/coordinator.h"
 
 namespace fencepost::minibroker {

@@ -1,6 +1,5 @@
 // Crashes and starts of a broker, cut points, and the loading of its coordinators from their logs.
 #include "minibroker/broker/broker.h"
-#include "minibroker/handlers/handlers.h"
 
 namespace fencepost::minibroker {
 

@@ -5,7 +5,7 @@
 
 #include "minibroker/behaviours.h"
 #include "minibroker/broker/broker.h"
-#include "minibroker/handlers/handlers.h"
+#include "minibroker/broker/handler_calls.h"
 #include "protocol/messages/add_partitions_to_txn.h"
 
 namespace fencepost::minibroker {

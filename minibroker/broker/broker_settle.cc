@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "minibroker/broker/broker.h"
-#include "minibroker/handlers/handlers.h"
+#include "minibroker/broker/handler_calls.h"
 
 namespace fencepost::minibroker {
 

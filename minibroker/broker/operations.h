@@ -11,7 +11,7 @@
 #include <variant>
 #include <vector>
 
-#include "minibroker/broker/effects.h"
+#include "minibroker/base/effects.h"
 #include "minibroker/log/fetch_session.h"
 #include "minibroker/transaction/markers.h"
 #include "protocol/messages/delete_records.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "minibroker/config/topic_configuration.h"
+#include "minibroker/controller/topic_configuration.h"
 
 namespace fencepost::minibroker {
 

@@ -9,8 +9,8 @@
 
 #include "minibroker/broker/controller_view.h"
 #include "minibroker/broker/operations.h"
+#include "minibroker/faults/cut_points.h"
 #include "minibroker/log/partition_log.h"
-#include "minibroker/sim/cut_points.h"
 
 namespace fencepost::minibroker {
 

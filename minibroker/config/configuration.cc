@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "minibroker/config/config_keys.h"
+#include "minibroker/config/group_settings.h"
 #include "minibroker/config/security_configuration.h"
-#include "minibroker/group/settings.h"
 #include "protocol/base/nearest.h"
 #include "protocol/base/text.h"
 

@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "minibroker/controller/metadata_image.h"
-#include "minibroker/disk/survivors.h"
+#include "minibroker/controller/survivors.h"
 #include "minibroker/quota/accounts.h"
 #include "minibroker/quota/mutation_quota.h"
 #include "minibroker/settings.h"

@@ -6,8 +6,8 @@
 #include <iterator>
 #include <utility>
 
-#include "minibroker/config/topic_configuration.h"
 #include "minibroker/controller/controller.h"
+#include "minibroker/controller/topic_configuration.h"
 
 namespace fencepost::minibroker {
 

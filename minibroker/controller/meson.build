@@ -4,4 +4,5 @@ minibroker_sources += files(
   'controller_elections.cc',
   'controller_reassignments.cc',
   'metadata_image.cc',
+  'topic_configuration.cc',
 )

@@ -11,7 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
+#include "minibroker/quota/limits.h"
 #include "minibroker/security/authorizer.h"
 #include "minibroker/security/credentials.h"
 #include "minibroker/settings.h"
@@ -58,11 +59,6 @@ using ConfigMap = std::map<std::string, std::string>;
 
 // What has configuration that can be changed while the cluster runs, by Kafka's numbers.
 enum class ConfigResource : std::int8_t { topic = 2, broker = 4, broker_logger = 8, group = 32 };
-
-// Whom a quota is for: names by Kafka's types ("user", "client-id", "ip"); no name is the default.
-using QuotaEntity = std::map<std::string, std::optional<std::string>>;
-// Values by Kafka's keys ("producer_byte_rate"); quota/ is what they do.
-using ClientQuotas = std::map<QuotaEntity, std::map<std::string, double>>;
 
 struct TopicImage {
   std::string name;

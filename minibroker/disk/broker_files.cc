@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <optional>
 
-#include "minibroker/broker/internal_topics.h"
-#include "minibroker/config/topic_configuration.h"
+#include "minibroker/base/internal_topics.h"
+#include "minibroker/controller/topic_configuration.h"
 #include "minibroker/log/log_recovery.h"
 #include "protocol/base/text.h"
 

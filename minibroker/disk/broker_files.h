@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "minibroker/broker/replicas.h"
-#include "minibroker/disk/survivors.h"
+#include "minibroker/controller/survivors.h"
 #include "minibroker/log/checkpoints.h"
 #include "minibroker/log/log_files.h"
 #include "minibroker/log/storage.h"

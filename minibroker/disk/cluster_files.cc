@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
 #include "minibroker/disk/meta_properties.h"
 #include "minibroker/sim/world.h"
 

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "minibroker/controller/survivors.h"
 #include "minibroker/disk/broker_files.h"
 #include "minibroker/disk/metadata_log.h"
-#include "minibroker/disk/survivors.h"
 #include "minibroker/settings.h"
 
 namespace fencepost::minibroker {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <limits>
 
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
 #include "minibroker/disk/metadata_snapshot.h"
 #include "minibroker/log/log_recovery.h"
 #include "minibroker/log/own_batches.h"

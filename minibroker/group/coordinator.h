@@ -18,11 +18,11 @@
 #include <utility>
 #include <vector>
 
-#include "minibroker/broker/effects.h"
+#include "minibroker/base/effects.h"
+#include "minibroker/config/group_settings.h"
 #include "minibroker/era.h"
 #include "minibroker/events.h"
 #include "minibroker/group/consumer/consumer_groups.h"
-#include "minibroker/group/settings.h"
 #include "minibroker/group/store.h"
 #include "minibroker/security/authorizer.h"
 #include "protocol/base/digest.h"

@@ -3,7 +3,7 @@
 // one.
 #include <set>
 
-#include "minibroker/broker/log_errors.h"
+#include "minibroker/base/log_errors.h"
 #include "minibroker/group/admin.h"
 #include "minibroker/group/group_log.h"
 #include "minibroker/group/offsets/offset_keeper.h"

@@ -1,6 +1,6 @@
 #include "minibroker/group/group_log.h"
 
-#include "minibroker/broker/prefixed_message.h"
+#include "minibroker/base/prefixed_message.h"
 #include "protocol/reader.h"
 
 namespace fencepost::minibroker {

@@ -38,7 +38,6 @@ minibroker_sources += files(
   'offsets/txn_offset_commit.cc',
   'replay.cc',
   'requests.cc',
-  'settings.cc',
   'store.cc',
   'topic_directory.cc',
 )

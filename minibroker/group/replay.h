@@ -2,7 +2,7 @@
 // consumer groups, offsets, and the offsets of transactions that are still open.
 #pragma once
 
-#include "minibroker/broker/effects.h"
+#include "minibroker/base/effects.h"
 #include "minibroker/era.h"
 #include "minibroker/group/consumer/consumer_records.h"
 #include "minibroker/group/group_log.h"

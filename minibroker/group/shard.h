@@ -12,7 +12,7 @@
 #include <variant>
 #include <vector>
 
-#include "minibroker/broker/effects.h"
+#include "minibroker/base/effects.h"
 #include "minibroker/group/classic/classic_group.h"
 #include "minibroker/group/consumer/consumer_group.h"
 #include "minibroker/group/offsets/offsets.h"

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "minibroker/broker/internal_topics.h"
-#include "minibroker/broker/log_errors.h"
+#include "minibroker/base/internal_topics.h"
+#include "minibroker/base/log_errors.h"
 #include "minibroker/group/group_log.h"
 #include "minibroker/group/replay.h"
 

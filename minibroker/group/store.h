@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
-#include "minibroker/broker/effects.h"
+#include "minibroker/base/effects.h"
+#include "minibroker/config/group_settings.h"
 #include "minibroker/era.h"
-#include "minibroker/group/settings.h"
 #include "minibroker/group/shard.h"
 #include "minibroker/security/authorizer.h"
 #include "protocol/base/random.h"

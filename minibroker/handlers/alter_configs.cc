@@ -4,7 +4,7 @@
 #include <set>
 
 #include "minibroker/behaviours.h"
-#include "minibroker/config/topic_configuration.h"
+#include "minibroker/controller/topic_configuration.h"
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/config_resources.h"
 #include "minibroker/handlers/handlers.h"

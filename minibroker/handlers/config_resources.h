@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "minibroker/config/described_config.h"
+#include "minibroker/handlers/described_config.h"
 #include "protocol/error_code.h"
 
 namespace fencepost::minibroker::handlers {

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <set>
 
+#include "minibroker/base/internal_topics.h"
 #include "minibroker/behaviours.h"
-#include "minibroker/broker/internal_topics.h"
-#include "minibroker/config/described_config.h"
-#include "minibroker/config/topic_configuration.h"
+#include "minibroker/controller/topic_configuration.h"
 #include "minibroker/handlers/authorization.h"
+#include "minibroker/handlers/described_config.h"
 #include "minibroker/handlers/handlers.h"
 #include "minibroker/handlers/throttling.h"
 

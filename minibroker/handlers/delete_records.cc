@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <set>
 
+#include "minibroker/base/partition_map.h"
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/handlers.h"
 #include "minibroker/handlers/partition_checks.h"
-#include "minibroker/handlers/partition_map.h"
 
 namespace fencepost::minibroker::handlers {
 

@@ -2,9 +2,9 @@
 // broker's logger.
 #include <algorithm>
 
-#include "minibroker/config/described_config.h"
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/config_resources.h"
+#include "minibroker/handlers/described_config.h"
 #include "minibroker/handlers/error_answers.h"
 #include "minibroker/handlers/handlers.h"
 #include "protocol/base/text.h"

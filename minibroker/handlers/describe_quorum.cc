@@ -1,5 +1,5 @@
 // DescribeQuorum: the controller is the only voter, every broker follows it at once.
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/handlers.h"
 

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "minibroker/broker/broker.h"
+#include "minibroker/broker/handler_calls.h"
 #include "protocol/messages/alter_client_quotas.h"
 #include "protocol/messages/alter_configs.h"
 #include "protocol/messages/alter_partition_reassignments.h"
@@ -44,10 +45,6 @@
 
 namespace fencepost::minibroker::handlers {
 
-// Takes a frame apart and calls the handler of its API. What cannot be read, or is not served,
-// closes the connection; only ApiVersions is answered in any version.
-void dispatch(Broker& broker, Turn& turn, std::int64_t connection,
-              std::shared_ptr<const security::Identity> identity, const SharedBytes& frame);
 // Whether there is a handler for it; what has none is not advertised.
 bool is_served(protocol::ApiKey key);
 
@@ -97,9 +94,6 @@ void list_partition_reassignments(Broker&, Turn&, const RequestContext&,
 void update_features(Broker&, Turn&, const RequestContext&, const protocol::UpdateFeaturesRequest&);
 // ---- security
 
-// Takes out of a coordinator's answer what the client may not see, and the operations that it may
-// not do.
-void finish_for_reader(const Turn&, Reply&);
 // A frame of a connection that has to authenticate first, or wants to authenticate again: takes it
 // and is true, or leaves it to dispatch().
 bool authenticate(Broker&, Turn&, const RequestContext&, const SharedBytes& frame);
@@ -121,28 +115,17 @@ void alter_user_scram_credentials(Broker&, Turn&, const RequestContext&,
 // ---- partitions
 
 void produce(Broker&, Turn&, const RequestContext&, const protocol::ProduceRequest&);
-void resume_produce(Broker&, Turn&, OperationId);
-// `answer` is an AddPartitionsToTxn response; null when it was lost.
-void on_produce_verified(Broker&, Turn&, OperationId, const SharedBytes* answer);
-void on_produce_replicated(Broker&, Turn&, const ProduceWait&, protocol::ErrorCode);
 
 void fetch(Broker&, Turn&, const RequestContext&, const protocol::FetchRequest&);
-enum class FetchMoment { on_arrival, on_change, at_deadline };
-// Answers if there is enough to answer with, or it is time. False: it goes on waiting.
-bool answer_fetch(Broker&, Turn&, const FetchOperation&, FetchMoment);
 
 void list_offsets(Broker&, Turn&, const RequestContext&, const protocol::ListOffsetsRequest&);
 void offset_for_leader_epoch(Broker&, Turn&, const RequestContext&,
                              const protocol::OffsetForLeaderEpochRequest&);
 void delete_records(Broker&, Turn&, const RequestContext&, const protocol::DeleteRecordsRequest&);
-// Those that are done, or have waited for long enough.
-void answer_deletions(Broker&, const Turn&);
 void describe_producers(Broker&, Turn&, const RequestContext&,
                         const protocol::DescribeProducersRequest&);
 void write_txn_markers(Broker&, Turn&, const RequestContext&,
                        const protocol::WriteTxnMarkersRequest&);
-void on_marker_replicated(Broker&, const MarkerWait&, protocol::ErrorCode);
-void on_offsets_decided(Broker&, Turn&, const OffsetsDecisionWait&, const TopicPartition&);
 
 // ---- transactions
 
@@ -167,8 +150,6 @@ void leave_group(Broker&, Turn&, const RequestContext&, const protocol::LeaveGro
 void offset_commit(Broker&, Turn&, const RequestContext&, const protocol::OffsetCommitRequest&);
 void txn_offset_commit(Broker&, Turn&, const RequestContext&,
                        const protocol::TxnOffsetCommitRequest&);
-void resume_offset_commit(Broker&, Turn&, OperationId);
-void on_offset_commit_verified(Broker&, Turn&, OperationId, const SharedBytes* answer);
 void offset_fetch(Broker&, Turn&, const RequestContext&, const protocol::OffsetFetchRequest&);
 void offset_delete(Broker&, Turn&, const RequestContext&, const protocol::OffsetDeleteRequest&);
 void consumer_group_heartbeat(Broker&, Turn&, const RequestContext&,

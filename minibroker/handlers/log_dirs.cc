@@ -1,8 +1,8 @@
 // DescribeLogDirs and AlterReplicaLogDirs: a broker has one place for all its partitions.
 #include <algorithm>
 
-#include "minibroker/config/described_config.h"
 #include "minibroker/handlers/authorization.h"
+#include "minibroker/handlers/described_config.h"
 #include "minibroker/handlers/handlers.h"
 
 namespace fencepost::minibroker::handlers {

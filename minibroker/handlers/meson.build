@@ -14,6 +14,7 @@ minibroker_sources += files(
   'describe_quorum.cc',
   'describe_topic_partitions.cc',
   'describe_transactions.cc',
+  'described_config.cc',
   'dispatch.cc',
   'elect_leaders.cc',
   'end_txn.cc',

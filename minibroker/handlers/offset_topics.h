@@ -5,9 +5,9 @@
 #include <set>
 #include <vector>
 
+#include "minibroker/base/partition_map.h"
 #include "minibroker/group/offsets/offset_answers.h"
 #include "minibroker/handlers/authorization.h"
-#include "minibroker/handlers/partition_map.h"
 #include "protocol/error_code.h"
 
 namespace fencepost::minibroker::handlers {

@@ -2,12 +2,12 @@
 // 12 on, joining it), append, and the wait for replication.
 #include <algorithm>
 
+#include "minibroker/base/partition_map.h"
+#include "minibroker/base/scala_order.h"
 #include "minibroker/behaviours.h"
-#include "minibroker/broker/scala_order.h"
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/handlers.h"
 #include "minibroker/handlers/partition_checks.h"
-#include "minibroker/handlers/partition_map.h"
 #include "minibroker/handlers/throttling.h"
 #include "minibroker/handlers/verification.h"
 #include "minibroker/log/batch_validation.h"

@@ -3,10 +3,10 @@
 // group's offsets are decided.
 #include <algorithm>
 
+#include "minibroker/base/partition_map.h"
 #include "minibroker/handlers/authorization.h"
 #include "minibroker/handlers/error_answers.h"
 #include "minibroker/handlers/handlers.h"
-#include "minibroker/handlers/partition_map.h"
 
 namespace fencepost::minibroker::handlers {
 

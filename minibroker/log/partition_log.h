@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "minibroker/broker/effects.h"
-#include "minibroker/config/defects.h"
+#include "minibroker/base/effects.h"
+#include "minibroker/defects.h"
 #include "minibroker/events.h"
 #include "minibroker/log/batch_store.h"
 #include "minibroker/log/batch_validation.h"

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <map>
 
-#include "minibroker/broker/effects.h"
+#include "minibroker/base/effects.h"
 #include "protocol/base/digest.h"
 #include "protocol/base/time.h"
 

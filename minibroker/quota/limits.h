@@ -3,11 +3,19 @@
 #pragma once
 
 #include <compare>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include "minibroker/controller/metadata_image.h"
+namespace fencepost::minibroker {
+
+// Whom a quota is for: names by Kafka's types ("user", "client-id", "ip"); no name is the default.
+using QuotaEntity = std::map<std::string, std::optional<std::string>>;
+// Values by Kafka's keys ("producer_byte_rate").
+using ClientQuotas = std::map<QuotaEntity, std::map<std::string, double>>;
+
+}  // namespace fencepost::minibroker
 
 namespace fencepost::minibroker::quota {
 

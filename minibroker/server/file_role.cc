@@ -1,6 +1,6 @@
 #include "minibroker/server/file_role.h"
 
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
 #include "minibroker/disk/meta_properties.h"
 #include "minibroker/log/checkpoints.h"
 

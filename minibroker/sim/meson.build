@@ -1,10 +1,5 @@
 minibroker_sources += files(
-  'cut_points.cc',
-  'fault_plan.cc',
   'history.cc',
-  'id_pattern.cc',
-  'links.cc',
-  'network.cc',
   'message_facts.cc',
   'request_summary.cc',
   'transaction_tail.cc',

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "minibroker/sim/fault_plan.h"
+#include "minibroker/faults/fault_plan.h"
 #include "protocol/base/bytes.h"
 #include "protocol/base/uuid.h"
 

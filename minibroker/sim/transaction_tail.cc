@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <limits>
 
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
 #include "minibroker/transaction/transaction_log.h"
 
 namespace fencepost::minibroker::sim {

@@ -21,10 +21,10 @@
 #include "minibroker/broker/broker.h"
 #include "minibroker/cluster.h"
 #include "minibroker/controller/controller.h"
-#include "minibroker/sim/fault_plan.h"
+#include "minibroker/faults/fault_plan.h"
+#include "minibroker/faults/network.h"
+#include "minibroker/faults/observer.h"
 #include "minibroker/sim/history.h"
-#include "minibroker/sim/network.h"
-#include "minibroker/sim/observer.h"
 #include "minibroker/sim/transaction_tail.h"
 
 namespace fencepost::minibroker {

@@ -1,8 +1,8 @@
 // AddPartitionsToTxn and AddOffsetsToTxn: what a transaction contains. Clients add one transaction
 // (versions 0-3); brokers ask for several at once (version 4 on), either to add the partitions of a
 // Produce (KIP-890 part 2) or only to verify that they were added (part 1).
+#include "minibroker/base/partition_map.h"
 #include "minibroker/behaviours.h"
-#include "minibroker/handlers/partition_map.h"
 #include "minibroker/transaction/coordinator.h"
 
 namespace fencepost::minibroker::transaction {

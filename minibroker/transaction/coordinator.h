@@ -25,7 +25,7 @@
 #include <utility>
 #include <vector>
 
-#include "minibroker/broker/effects.h"
+#include "minibroker/base/effects.h"
 #include "minibroker/era.h"
 #include "minibroker/events.h"
 #include "minibroker/transaction/markers.h"

@@ -3,7 +3,7 @@
 // transaction lives up to its timeout plus one interval.
 #include <algorithm>
 
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
 #include "minibroker/transaction/coordinator.h"
 #include "minibroker/transaction/transaction_log.h"
 

@@ -1,6 +1,6 @@
 // Which partitions of __transaction_state this broker leads: loading, unloading, and where a
 // transactional.id belongs.
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
 #include "minibroker/transaction/coordinator.h"
 #include "minibroker/transaction/transaction_log.h"
 

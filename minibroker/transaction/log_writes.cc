@@ -1,9 +1,9 @@
 // Log writes: a step is prepared, written to __transaction_state, and takes effect when it is
 // replicated. When the write fails the step is undone, so that the id is not busy for ever
 // (KAFKA-5351); only Complete* is tried again until it succeeds.
+#include "minibroker/base/internal_topics.h"
+#include "minibroker/base/log_errors.h"
 #include "minibroker/behaviours.h"
-#include "minibroker/broker/internal_topics.h"
-#include "minibroker/broker/log_errors.h"
 #include "minibroker/transaction/coordinator.h"
 #include "minibroker/transaction/transaction_log.h"
 

@@ -3,7 +3,7 @@
 #include <utility>
 #include <vector>
 
-#include "minibroker/broker/prefixed_message.h"
+#include "minibroker/base/prefixed_message.h"
 #include "protocol/codec.h"
 #include "protocol/records/transaction_log.h"
 

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "protocol/base/check.h"
-#include "tools/explore/explorer.h"
+#include "tools/scenario/explore/explorer.h"
 #include "tools/scenario/parser.h"
 
 namespace fencepost::scenario {

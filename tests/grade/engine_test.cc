@@ -1,8 +1,8 @@
 // The engine as the course pages use it: JSON in and out, with exercises that have no solution.
-#include "tools/engine/engine.h"
+#include "tools/course/engine/engine.h"
 
-#include "tools/grade/batch/exercise_folder.h"
-#include "tools/grade/verdict.h"
+#include "tools/course/grade/batch/exercise_folder.h"
+#include "tools/course/grade/verdict.h"
 
 #include "tests/catch.h"
 

@@ -1,4 +1,4 @@
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
 
 #include "tests/catch.h"
 

@@ -2,7 +2,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "minibroker/config/defects.h"
+#include "minibroker/defects.h"
 #include "minibroker/era.h"
 #include "tests/catch.h"
 #include "tests/effort.h"

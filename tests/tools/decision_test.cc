@@ -1,7 +1,7 @@
 // How the evidence about a hanging transaction is weighed, including incomplete evidence.
 #include "client/admin/decision.h"
 
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
 #include "protocol/coordinator_partition.h"
 #include "tests/catch.h"
 

@@ -1,13 +1,13 @@
 // Finding and ending hanging transactions, on simulated brokers of the releases that allow them.
 #include "client/admin/hanging_transactions.h"
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
 
 #include "client/consumer/reader.h"
 #include "client/transactional_session.h"
 #include "protocol/messages/create_acls.h"
 #include "tests/catch.h"
 #include "tests/live_cluster.h"
-#include "tools/scenario/run/world.h"
+#include "tools/simulation/world.h"
 
 namespace fencepost::client {
 namespace {

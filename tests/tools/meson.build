@@ -31,7 +31,7 @@ subdir('kafka')
 
 test('tools', executable('tools_test', tools_tests, override_options: unoptimised,
   cpp_args: ['-DFENCEPOST_SOURCE_ROOT="' + meson.project_source_root() + '"'],
-  link_with: test_main, dependencies: [conform, page, real_kafka, scenario, tables, torture_parts, wire, golden, catch2]),
+  link_with: test_main, dependencies: [conform, page, scenario, tables, torture_parts, wire, golden, catch2]),
   env: effort, timeout: 400, priority: 1)
 
 # The address sanitizer counts allocations too.

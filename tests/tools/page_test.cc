@@ -1,6 +1,6 @@
 // What is written into the page of a run: the structure that its scripts draw, and nothing that a
 // browser would take for markup.
-#include "tools/page/page.h"
+#include "tools/scenario/page/page.h"
 
 #include <nlohmann/json.hpp>
 

@@ -1,5 +1,5 @@
 // Tables as people and scripts get them.
-#include "tools/commands/table.h"
+#include "tools/cli/table.h"
 
 #include "tests/catch.h"
 #include "tools/txn/tables.h"

@@ -11,9 +11,9 @@
 #include <memory>
 
 #include "tools/bench/measurements.h"
-#include "tools/commands/exit_code.h"
-#include "tools/commands/table.h"
-#include "tools/commands/topics.h"
+#include "tools/cli/exit_code.h"
+#include "tools/cli/table.h"
+#include "tools/cli/topics.h"
 
 namespace fencepost::tools {
 

@@ -10,7 +10,7 @@
 
 #include "client/group_membership.h"
 #include "fencing/snapshot_writer.h"
-#include "tools/commands/cluster_command.h"
+#include "tools/cli/cluster_command.h"
 
 namespace fencepost::tools {
 

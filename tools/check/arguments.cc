@@ -4,12 +4,12 @@
 
 #include "client/settings/text_file.h"
 #include "minibroker/config/configuration.h"
-#include "minibroker/config/topic_configuration.h"
+#include "minibroker/controller/topic_configuration.h"
 #include "protocol/base/text.h"
 #include "tools/check/plan/plan.h"
 #include "tools/check/plan/record_lines.h"
+#include "tools/cli/scalars.h"
 #include "tools/scenario/parse/settings.h"
-#include "tools/scenario/parse/values.h"
 
 namespace fencepost::check {
 
@@ -88,7 +88,7 @@ Result<Options> parse_options(const Arguments& arguments) {
        {std::tuple("--timeout", arguments.timeout, &options.timeout),
         std::tuple("--settle", arguments.settle, &options.settle),
         std::tuple("--budget", arguments.budget, &options.budget)}) {
-    const Result<Duration> duration = scenario::parse_duration(text);
+    const Result<Duration> duration = tools::parse_duration(text);
     if (!duration) return option_error(option, text, duration.error());
     *target = std::min<Duration>(*duration, std::chrono::years(1));
   }

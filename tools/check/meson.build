@@ -25,14 +25,12 @@ check_sources = files(
   'run/ledger.cc',
   'run/observer.cc',
   'run/process.cc',
-  'run/process_tree.cc',
   'run/supervisor.cc',
   'run/testbed.cc',
   'run/trial.cc',
-  'run/watchdog.cc',
   'runner.cc',
 )
-check_dependencies = [scenario, dependency('threads')]
+check_dependencies = [process, scenario, dependency('threads')]
 check = declare_dependency(dependencies: check_dependencies,
   link_with: static_library('check', check_sources, dependencies: check_dependencies,
     override_options: hardly_optimised))

@@ -8,9 +8,9 @@
 
 #include "protocol/catalog.h"
 #include "protocol/json.h"
-#include "tools/commands/cluster_command.h"
-#include "tools/commands/exit_code.h"
-#include "tools/commands/table.h"
+#include "tools/cli/cluster_command.h"
+#include "tools/cli/exit_code.h"
+#include "tools/cli/table.h"
 #include "tools/wire/message_lookup.h"
 
 namespace fencepost::tools {

@@ -14,8 +14,8 @@
 
 #include "tools/bench/experiments.h"
 #include "tools/bench/measurements.h"
-#include "tools/commands/exit_code.h"
-#include "tools/commands/topics.h"
+#include "tools/cli/exit_code.h"
+#include "tools/cli/topics.h"
 
 namespace fencepost::tools {
 

@@ -9,8 +9,8 @@
 #include "tools/check/checker.h"
 #include "tools/check/report/files.h"
 #include "tools/check/report/report.h"
-#include "tools/commands/complain.h"
-#include "tools/commands/exit_code.h"
+#include "tools/cli/complain.h"
+#include "tools/cli/exit_code.h"
 
 namespace fencepost::tools {
 

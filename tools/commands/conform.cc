@@ -11,18 +11,18 @@
 #include <nlohmann/json.hpp>
 
 #include "protocol/base/terminal_text.h"
-#include "tools/commands/cluster_command.h"
-#include "tools/commands/complain.h"
-#include "tools/commands/conform_failures.h"
-#include "tools/commands/exit_code.h"
-#include "tools/commands/scenario_files.h"
-#include "tools/commands/table.h"
+#include "tools/cli/cluster_command.h"
+#include "tools/cli/complain.h"
+#include "tools/cli/exit_code.h"
+#include "tools/cli/read_input.h"
+#include "tools/cli/table.h"
 #include "tools/conform/as_scenario.h"
 #include "tools/conform/clean_up.h"
+#include "tools/conform/failures.h"
 #include "tools/conform/match.h"
 #include "tools/conform/opponent.h"
+#include "tools/scenario/labs/scenario_files.h"
 #include "tools/scenario/parse/settings.h"
-#include "tools/wire/read_input.h"
 
 namespace fencepost::tools {
 

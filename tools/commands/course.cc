@@ -5,12 +5,12 @@
 #include <memory>
 #include <sstream>
 
-#include "tools/commands/complain.h"
-#include "tools/commands/exit_code.h"
-#include "tools/commands/scenario_files.h"
+#include "tools/cli/complain.h"
+#include "tools/cli/exit_code.h"
 #include "tools/course/assets.h"
 #include "tools/course/engine_process.h"
 #include "tools/course/web_server.h"
+#include "tools/scenario/labs/scenario_files.h"
 
 namespace fencepost::tools {
 

@@ -9,11 +9,11 @@
 
 #include "protocol/json.h"
 #include "protocol/writer.h"
-#include "tools/commands/complain.h"
-#include "tools/commands/exit_code.h"
+#include "tools/cli/complain.h"
+#include "tools/cli/exit_code.h"
+#include "tools/cli/read_input.h"
 #include "tools/wire/lines.h"
 #include "tools/wire/message_lookup.h"
-#include "tools/wire/read_input.h"
 
 namespace fencepost::tools {
 

@@ -11,16 +11,16 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
-#include "minibroker/config/defects.h"
+#include "minibroker/defects.h"
 #include "minibroker/server/control/state_json.h"
 #include "protocol/base/terminal_text.h"
-#include "tools/commands/complain.h"
-#include "tools/commands/exit_code.h"
-#include "tools/commands/explore_table.h"
-#include "tools/commands/scenario_files.h"
-#include "tools/explore/cut_table.h"
-#include "tools/explore/explorer.h"
-#include "tools/explore/progress.h"
+#include "tools/cli/complain.h"
+#include "tools/cli/exit_code.h"
+#include "tools/scenario/explore/cut_table.h"
+#include "tools/scenario/explore/explore_table.h"
+#include "tools/scenario/explore/explorer.h"
+#include "tools/scenario/explore/progress.h"
+#include "tools/scenario/labs/scenario_files.h"
 #include "tools/scenario/parse/settings.h"
 
 namespace fencepost::tools {

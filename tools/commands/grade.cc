@@ -9,11 +9,11 @@
 #include "minibroker/server/control/state_json.h"
 #include "protocol/base/terminal_text.h"
 #include "protocol/base/text.h"
-#include "tools/commands/exit_code.h"
-#include "tools/commands/scenario_files.h"
-#include "tools/grade/batch/class_report.h"
-#include "tools/grade/batch/exercise_folder.h"
-#include "tools/grade/batch/grading_process.h"
+#include "tools/cli/exit_code.h"
+#include "tools/course/grade/batch/class_report.h"
+#include "tools/course/grade/batch/exercise_folder.h"
+#include "tools/course/grade/batch/grading_process.h"
+#include "tools/scenario/labs/scenario_files.h"
 #include "tools/scenario/parse/values.h"
 
 namespace fencepost::tools {

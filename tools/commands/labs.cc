@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "protocol/base/terminal_text.h"
-#include "tools/commands/exit_code.h"
-#include "tools/commands/scenario_files.h"
-#include "tools/labs/copy.h"
-#include "tools/labs/lookup.h"
+#include "tools/cli/exit_code.h"
+#include "tools/scenario/labs/copy.h"
+#include "tools/scenario/labs/lookup.h"
+#include "tools/scenario/labs/scenario_files.h"
 #include "tools/scenario/parser.h"
 
 namespace fencepost::tools {

@@ -13,10 +13,10 @@
 #include "fencing/recover_snapshots.h"
 #include "protocol/base/terminal_text.h"
 #include "protocol/base/utf8.h"
-#include "tools/commands/cluster_command.h"
-#include "tools/commands/complain.h"
-#include "tools/commands/exit_code.h"
-#include "tools/commands/topics.h"
+#include "tools/cli/cluster_command.h"
+#include "tools/cli/complain.h"
+#include "tools/cli/exit_code.h"
+#include "tools/cli/topics.h"
 #include "tools/scenario/parse/values.h"
 
 namespace fencepost::tools {

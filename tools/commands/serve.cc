@@ -22,19 +22,19 @@
 
 #include "client/network/address.h"
 #include "minibroker/config/configuration.h"
-#include "minibroker/config/topic_configuration.h"
+#include "minibroker/controller/topic_configuration.h"
 #include "minibroker/era.h"
 #include "minibroker/server/addresses.h"
 #include "minibroker/server/server.h"
 #include "protocol/base/text.h"
-#include "tools/commands/complain.h"
-#include "tools/commands/exit_code.h"
-#include "tools/commands/security_options.h"
-#include "tools/page/page.h"
+#include "tools/cli/complain.h"
+#include "tools/cli/exit_code.h"
+#include "tools/scenario/page/page.h"
 #include "tools/scenario/parse/settings.h"
 #include "tools/scenario/report/timeline/live_timeline.h"
 #include "tools/serve/configured_listeners.h"
 #include "tools/serve/configured_security.h"
+#include "tools/serve/security_options.h"
 
 namespace fencepost::tools {
 

@@ -11,8 +11,8 @@
 
 #include "fencing/example/tally.h"
 #include "fencing/processor/settings.h"
-#include "tools/commands/cluster_command.h"
-#include "tools/commands/exit_code.h"
+#include "tools/cli/cluster_command.h"
+#include "tools/cli/exit_code.h"
 #include "tools/scenario/parse/values.h"
 
 namespace fencepost::tools {

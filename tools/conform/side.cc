@@ -3,7 +3,7 @@
 #include <asio/co_spawn.hpp>
 #include <asio/detached.hpp>
 
-#include "tools/scenario/run/world.h"
+#include "tools/simulation/world.h"
 
 namespace fencepost::conform {
 

@@ -9,7 +9,7 @@
 
 #include "client/cluster_client.h"
 #include "minibroker/settings.h"
-#include "tools/commands/cluster_command.h"
+#include "tools/cli/cluster_command.h"
 #include "tools/conform/program.h"
 
 namespace fencepost::conform {

@@ -5,8 +5,8 @@
 
 #include "minibroker/server/control/state_json.h"
 #include "tools/course/assets.h"
-#include "tools/engine/engine.h"
-#include "tools/grade/batch/exercise_folder.h"
+#include "tools/course/engine/engine.h"
+#include "tools/course/grade/batch/exercise_folder.h"
 
 namespace fencepost::course {
 

@@ -15,7 +15,7 @@
 #include <iterator>
 #include <string>
 
-#include "tools/engine/engine.h"
+#include "tools/course/engine/engine.h"
 
 namespace fencepost::course {
 

@@ -10,8 +10,8 @@
 #include <variant>
 #include <vector>
 
+#include "minibroker/faults/cut_points.h"
 #include "minibroker/settings.h"
-#include "minibroker/sim/cut_points.h"
 #include "protocol/base/time.h"
 #include "protocol/topic_partition.h"
 #include "tools/scenario/parse/document.h"

@@ -10,9 +10,9 @@
 #include <memory>
 #include <string>
 
-#include "tools/scenario/run/world.h"
 #include "tools/simulation/findings.h"
 #include "tools/simulation/plan.h"
+#include "tools/simulation/world.h"
 
 namespace fencepost::simulation {
 

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "fencing/processor/settings.h"
-#include "tools/scenario/run/world.h"
+#include "tools/simulation/world.h"
 
 namespace fencepost::simulation {
 

@@ -1,7 +1,6 @@
 # Deterministic simulation of real Processors. The scenario engine shares its world.
 simulation_dependencies = [fencing, minibroker, dependency('fmt')]
 simulation_lib = static_library('simulation', files(
-  '../scenario/run/simulated_world.cc',
   'fault_injector.cc',
   'fence_checker.cc',
   'fleet.cc',
@@ -11,6 +10,7 @@ simulation_lib = static_library('simulation', files(
   'producers.cc',
   'races.cc',
   'run.cc',
+  'simulated_world.cc',
   'simulation.cc',
   'state_checker.cc',
 ), dependencies: simulation_dependencies)

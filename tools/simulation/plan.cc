@@ -6,8 +6,8 @@
 #include <iterator>
 
 #include "fencing/processor/settings.h"
-#include "minibroker/broker/internal_topics.h"
-#include "minibroker/sim/cut_points.h"
+#include "minibroker/base/internal_topics.h"
+#include "minibroker/faults/cut_points.h"
 #include "tools/simulation/dice.h"
 #include "tools/simulation/races.h"
 

@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
 #include "tools/simulation/dice.h"
 
 namespace fencepost::simulation {

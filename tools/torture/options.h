@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/commands/cluster_command.h"
+#include "tools/cli/cluster_command.h"
 #include "tools/torture/simulated.h"
 #include "tools/torture/topics.h"
 

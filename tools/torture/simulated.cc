@@ -6,9 +6,9 @@
 #include <csignal>
 
 #include "protocol/base/text.h"
-#include "tools/commands/cluster_command.h"
-#include "tools/commands/complain.h"
-#include "tools/commands/exit_code.h"
+#include "tools/cli/cluster_command.h"
+#include "tools/cli/complain.h"
+#include "tools/cli/exit_code.h"
 #include "tools/simulation/simulation.h"
 
 namespace fencepost::tools {

@@ -11,7 +11,7 @@
 #include <fstream>
 #include <utility>
 
-#include "tools/commands/exit_code.h"
+#include "tools/cli/exit_code.h"
 
 namespace fencepost::tools {
 

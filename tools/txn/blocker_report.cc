@@ -8,7 +8,7 @@
 #include "client/admin/decision.h"
 #include "client/admin/group_blockers.h"
 #include "protocol/base/terminal_text.h"
-#include "tools/commands/exit_code.h"
+#include "tools/cli/exit_code.h"
 #include "tools/txn/summaries.h"
 
 namespace fencepost::tools::txn {

@@ -4,8 +4,8 @@
 #include <set>
 #include <string>
 
-#include "tools/commands/cluster_command.h"
-#include "tools/commands/table.h"
+#include "tools/cli/cluster_command.h"
+#include "tools/cli/table.h"
 
 namespace fencepost::tools::txn {
 

@@ -4,7 +4,7 @@
 
 #include "client/admin/partitions.h"
 #include "client/routing/explained.h"
-#include "tools/commands/topics.h"
+#include "tools/cli/topics.h"
 #include "tools/txn/running.h"
 #include "tools/txn/summaries.h"
 #include "tools/txn/tables.h"

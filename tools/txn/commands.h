@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "client/transaction_admin.h"
-#include "tools/commands/cluster_command.h"
+#include "tools/cli/cluster_command.h"
 
 namespace fencepost::tools {
 

@@ -9,7 +9,7 @@
 #include "client/routing/explained.h"
 #include "client/routing/retry.h"
 #include "client/transactional_session.h"
-#include "tools/commands/complain.h"
+#include "tools/cli/complain.h"
 #include "tools/txn/running.h"
 #include "tools/txn/summaries.h"
 #include "tools/txn/tables.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "client/admin/decision.h"
-#include "tools/commands/complain.h"
+#include "tools/cli/complain.h"
 #include "tools/txn/prometheus.h"
 #include "tools/txn/running.h"
 #include "tools/txn/summaries.h"

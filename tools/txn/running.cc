@@ -6,7 +6,7 @@
 #include <cstdio>
 
 #include "protocol/base/text.h"
-#include "tools/scenario/parse/values.h"
+#include "tools/cli/scalars.h"
 
 namespace fencepost::tools::txn {
 
@@ -19,7 +19,7 @@ int run_connected(const TxnOptions& options, const std::function<int(ClusterComm
   Result<std::unique_ptr<ClusterCommand>> command = ClusterCommand::make(options.cluster);
   if (!command) return report_error("txn", command.error());
   if (options.watch.empty()) return step(**command);
-  const Result<Duration> pause = scenario::parse_duration(options.watch);
+  const Result<Duration> pause = parse_duration(options.watch);
   if (!pause) return refuse("txn", "--watch: " + pause.error().text);
   if (*pause == Duration()) return refuse("txn", "--watch has to be longer than 0s");
   int exit_code = step(**command);
@@ -52,7 +52,7 @@ Result<Duration> parse_age(const std::string& text) {
   constexpr std::int64_t minutes_max = Duration::max() / std::chrono::minutes(1);
   if (const std::optional<std::int64_t> minutes = parse_number<std::int64_t>(text))
     return Duration(std::chrono::minutes(std::clamp<std::int64_t>(*minutes, 0, minutes_max)));
-  Result<Duration> age = scenario::parse_duration(text);
+  Result<Duration> age = parse_duration(text);
   if (!age) return invalid_argument("--max-transaction-timeout: " + age.error().text);
   return age;
 }

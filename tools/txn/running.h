@@ -7,8 +7,8 @@
 #include <string>
 #include <utility>
 
-#include "tools/commands/exit_code.h"
-#include "tools/commands/table.h"
+#include "tools/cli/exit_code.h"
+#include "tools/cli/table.h"
 #include "tools/txn/commands.h"
 
 namespace fencepost::tools::txn {

@@ -8,7 +8,7 @@
 #include "client/admin/decision.h"
 #include "client/admin/hanging_transactions.h"
 #include "client/transaction_admin.h"
-#include "tools/commands/table.h"
+#include "tools/cli/table.h"
 
 namespace fencepost::tools {
 

@@ -10,10 +10,10 @@
 #include "protocol/codec.h"
 #include "protocol/reader.h"
 #include "protocol/records/segment_files.h"
+#include "tools/cli/read_input.h"
 #include "tools/wire/decode_bytes.h"
 #include "tools/wire/decode_segment.h"
 #include "tools/wire/file_name.h"
-#include "tools/wire/read_input.h"
 #include "tools/wire/text_files.h"
 
 namespace fencepost::tools::wire {

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "minibroker/broker/effects.h"
+#include "minibroker/base/effects.h"
 #include "minibroker/era.h"
 #include "protocol/base/bytes.h"
 #include "protocol/base/time.h"

@@ -1,7 +1,7 @@
 // JoinGroup: a member enters the round; the answer comes when the round ends.
 #include <algorithm>
 
-#include "minibroker/broker/log_errors.h"
+#include "minibroker/base/log_errors.h"
 #include "minibroker/group/classic/classic_groups.h"
 #include "minibroker/group/consumer/consumer_groups.h"
 #include "minibroker/group/consumer/conversion.h"

@@ -1,6 +1,6 @@
 // SyncGroup: the leader hands in the assignment, everybody else waits for it. It counts when its
 // record is replicated.
-#include "minibroker/broker/log_errors.h"
+#include "minibroker/base/log_errors.h"
 #include "minibroker/group/classic/classic_groups.h"
 #include "minibroker/group/consumer/consumer_groups.h"
 #include "minibroker/group/group_log.h"

@@ -1,7 +1,7 @@
 // The answer to a request of a consumer group whose records could not be written.
 #pragma once
 
-#include "minibroker/broker/log_errors.h"
+#include "minibroker/base/log_errors.h"
 #include "minibroker/group/shard.h"
 
 namespace fencepost::minibroker {

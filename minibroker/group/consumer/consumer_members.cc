@@ -2,7 +2,7 @@
 // is replicated; a write that fails takes it back. And what happens when no heartbeat comes.
 #include <algorithm>
 
-#include "minibroker/broker/log_errors.h"
+#include "minibroker/base/log_errors.h"
 #include "minibroker/group/classic/classic_groups.h"
 #include "minibroker/group/consumer/consumer_answer.h"
 #include "minibroker/group/consumer/consumer_groups.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "minibroker/broker/prefixed_message.h"
+#include "minibroker/base/prefixed_message.h"
 #include "protocol/codec.h"
 #include "protocol/reader.h"
 

@@ -9,11 +9,11 @@
 #include <string>
 #include <vector>
 
-#include "minibroker/broker/effects.h"
+#include "minibroker/base/effects.h"
+#include "minibroker/config/group_settings.h"
 #include "minibroker/era.h"
 #include "minibroker/group/consumer/consumer_records.h"
 #include "minibroker/group/consumer/reconciliation.h"
-#include "minibroker/group/settings.h"
 #include "minibroker/group/topic_directory.h"
 
 namespace fencepost::minibroker {

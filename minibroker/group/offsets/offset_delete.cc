@@ -2,7 +2,7 @@
 // by themselves.
 #include <algorithm>
 
-#include "minibroker/broker/log_errors.h"
+#include "minibroker/base/log_errors.h"
 #include "minibroker/group/group_log.h"
 #include "minibroker/group/offsets/offset_answers.h"
 #include "minibroker/group/offsets/offset_keeper.h"

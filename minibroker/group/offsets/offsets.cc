@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "minibroker/broker/scala_order.h"
+#include "minibroker/base/scala_order.h"
 #include "minibroker/group/offsets/rejected_offsets.h"
 
 namespace fencepost::minibroker {

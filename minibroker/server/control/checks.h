@@ -2,8 +2,8 @@
 // invalid_argument, with the name of the field.
 #pragma once
 
+#include "minibroker/faults/fault_plan.h"
 #include "minibroker/server/server.h"
-#include "minibroker/sim/fault_plan.h"
 #include "protocol/base/result.h"
 #include "protocol/base/time.h"
 

@@ -3,10 +3,10 @@
 #include <optional>
 
 #include "minibroker/controller/election_words.h"
+#include "minibroker/faults/cut_points.h"
 #include "minibroker/server/control/checks.h"
 #include "minibroker/server/control/expiry.h"
 #include "minibroker/server/control/routes.h"
-#include "minibroker/sim/cut_points.h"
 #include "protocol/base/nearest.h"
 
 namespace fencepost::minibroker::server {

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
 #include "minibroker/transaction/coordinator.h"
 #include "minibroker/transaction/transaction_log.h"
 

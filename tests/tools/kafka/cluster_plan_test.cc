@@ -1,9 +1,9 @@
 // Which variants run on a real cluster, on what kind, and how their results are compared.
-#include "tools/kafka/cluster_plan.h"
+#include "tools/scenario/kafka/cluster_plan.h"
 #include <catch2/catch.hpp>
 #include "tests/tools/scenario/scenario_text.h"
-#include "tools/kafka/failure_program.h"
-#include "tools/kafka/transcript.h"
+#include "tools/scenario/kafka/failure_program.h"
+#include "tools/scenario/kafka/transcript.h"
 #include "tools/scenario/run/world_choice.h"
 
 namespace fencepost::kafka {

@@ -1,5 +1,5 @@
 // The proxy's decisions, in virtual time.
-#include "tools/kafka/proxy/fault_router.h"
+#include "tools/faults/fault_router.h"
 #include <catch2/catch.hpp>
 #include "protocol/frames.h"
 #include "protocol/messages/end_txn.h"

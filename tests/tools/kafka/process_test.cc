@@ -2,10 +2,10 @@
 #include <catch2/catch.hpp>
 #include <fstream>
 #include "protocol/records/record_batch_layout.h"
-#include "tools/kafka/process/child_process.h"
-#include "tools/kafka/process/distribution.h"
-#include "tools/kafka/process/log_files.h"
-#include "tools/kafka/process/scratch_directory.h"
+#include "tools/process/child_process.h"
+#include "tools/process/scratch_directory.h"
+#include "tools/real_cluster/distribution.h"
+#include "tools/real_cluster/log_files.h"
 
 namespace fencepost::kafka {
 

@@ -1,6 +1,6 @@
 // The minibroker's own mutants die: each known mistake is planted, one at a time, into a world in
 // which all properties hold, and a schedule of it breaks one of them.
-#include "minibroker/config/defects.h"
+#include "minibroker/defects.h"
 
 #include <filesystem>
 #include <fstream>
@@ -10,7 +10,7 @@
 
 #include "tests/effort.h"
 #include "tests/tools/scenario/scenario_text.h"
-#include "tools/explore/explorer.h"
+#include "tools/scenario/explore/explorer.h"
 #include "tools/scenario/parser.h"
 
 #include "tests/catch.h"

@@ -1,7 +1,7 @@
 #include "tools/check/run/cluster_operator.h"
 
 #include "client/routing/response_error.h"
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
 #include "protocol/frames.h"
 #include "protocol/messages/add_partitions_to_txn.h"
 #include "protocol/messages/end_txn.h"

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
 
 namespace fencepost::check {
 

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "protocol/base/result.h"
-#include "tools/check/run/process_tree.h"
-#include "tools/check/run/watchdog.h"
+#include "tools/process/process_tree.h"
+#include "tools/process/watchdog.h"
 
 namespace fencepost::check {
 

@@ -6,7 +6,7 @@ from typing import Any
 
 ROOT = Path(__file__).resolve().parents[3]
 WEB = ROOT / "tools/course/web"
-VIEWER = ROOT / "tools/page"
+VIEWER = ROOT / "tools/scenario/page"
 SCENARIOS = ROOT / "scenarios"
 CODEMIRROR = Path("/usr/share/javascript/codemirror")
 MARKDOWN = Path("/usr/share/javascript/markdown-it/markdown-it.js")

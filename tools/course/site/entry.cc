@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "tools/engine/engine.h"
+#include "tools/course/engine/engine.h"
 
 // Defined in imports.js.
 extern "C" void report_progress(const char* json, std::size_t size);

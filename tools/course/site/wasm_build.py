@@ -1,4 +1,4 @@
-"""Compiles tools/engine to WebAssembly with Ninja. Meson supplies the list of sources."""
+"""Compiles tools/course/engine to WebAssembly with Ninja. Meson supplies the list of sources."""
 
 import json
 import os
@@ -11,13 +11,15 @@ from bundle import ROOT
 from libraries import LIBRARIES, fetch_sources, link_headers
 
 WANTED = re.compile(
-    r"(protocol|client|fencing|minibroker|tools/(scenario|explore|simulation|grade|engine))/.*\.cc$"
+    r"(protocol/|client/|fencing/|minibroker/|tools/(scenario|simulation|course/(grade|engine))/"
+    r"|tools/cli/scalars|tools/real_cluster/real_world).*\.cc$"
 )
 # These need sockets, threads, processes or OpenSSL.
 NATIVE_ONLY = re.compile(
     r"minibroker/server/(?!control/state_json)|client/network/(token_|bearer_|login)"
     r"|client/settings/(\w+_settings|jaas|jks|key_store|pkcs12)|fencing/example/"
-    r"|tools/grade/batch/|tools/simulation/(?!hosted_)"
+    r"|tools/course/grade/batch/|tools/simulation/(?!hosted_|simulated_world)"
+    r"|tools/scenario/(kafka/|labs/|page/|explore/explore_table)"
 )
 # Only TLS and SASL functions may stay undefined. A simulated cluster never calls them.
 SECURITY_FUNCTION = re.compile(

@@ -1,4 +1,4 @@
-// The pages' one way to the engine. tools/engine defines the operations.
+// The pages' one way to the engine. tools/course/engine defines the operations.
 import { content } from "./content.js";
 import { callNative } from "./native_engine.js";
 import { callWasm } from "./wasm_engine.js";

@@ -3,7 +3,7 @@
 #include <array>
 #include <set>
 
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
 #include "protocol/api.h"
 #include "protocol/base/text.h"
 #include "tools/scenario/parse/parser_parts.h"

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <limits>
 
-#include "minibroker/config/topic_configuration.h"
+#include "minibroker/controller/topic_configuration.h"
 #include "minibroker/era.h"
 #include "tools/scenario/parse/feature_levels.h"
 #include "tools/scenario/parse/parser_parts.h"

@@ -19,7 +19,7 @@
 #include "tools/scenario/properties/property.h"
 #include "tools/scenario/run/answer.h"
 #include "tools/scenario/run/observed_transport.h"
-#include "tools/scenario/run/world.h"
+#include "tools/simulation/world.h"
 
 namespace fencepost::scenario {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
 #include "minibroker/server/control/state_json.h"
 #include "tools/scenario/report/timeline/state_recorder.h"
 

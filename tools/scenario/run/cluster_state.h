@@ -23,7 +23,7 @@ ClusterState state_of(const minibroker::Cluster& cluster);
 // control API shows it, or null when it is gone (a JSON merge patch).
 nlohmann::ordered_json changes_between(const ClusterState& before, const ClusterState& after);
 
-// The cluster as Fencepost.drawState() in tools/page takes it.
+// The cluster as Fencepost.drawState() in tools/scenario/page takes it.
 nlohmann::ordered_json picture_of(const minibroker::Cluster& cluster);
 
 // Longer logs are not repeated in full after every step: in text, and in incremental JSON.

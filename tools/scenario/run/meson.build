@@ -3,7 +3,6 @@ scenario_sources += files(
   'answer.cc',
   'cluster_state.cc',
   'observed_transport.cc',
-  'real_world.cc',
   'stage.cc',
   'world_choice.cc',
 )

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "tools/scenario/run/fault_target.h"
+#include "tools/faults/fault_target.h"
 
 namespace fencepost::scenario {
 

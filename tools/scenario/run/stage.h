@@ -10,8 +10,8 @@
 
 #include "minibroker/settings.h"
 #include "tools/scenario/run/actor.h"
-#include "tools/scenario/run/world.h"
 #include "tools/scenario/scenario.h"
+#include "tools/simulation/world.h"
 
 namespace fencepost::scenario {
 

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "tools/real_cluster/real_world.h"
 #include "tools/scenario/parse/settings.h"
-#include "tools/scenario/run/real_world.h"
 #include "tools/scenario/run/stage.h"
 #include "tools/scenario/verbs/cluster_steps.h"
 

@@ -5,9 +5,9 @@
 #include <optional>
 #include <string>
 
-#include "tools/scenario/run/fault_target.h"
-#include "tools/scenario/run/world.h"
+#include "tools/faults/fault_target.h"
 #include "tools/scenario/scenario.h"
+#include "tools/simulation/world.h"
 
 namespace fencepost::scenario {
 

@@ -4,7 +4,7 @@
 #include <array>
 #include <set>
 
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
 #include "minibroker/controller/election_words.h"
 #include "minibroker/handlers/error_answers.h"
 #include "protocol/error_code.h"

@@ -7,8 +7,8 @@
 #include <string>
 
 #include "minibroker/cluster.h"
+#include "tools/faults/fault_target.h"
 #include "tools/scenario/parse/parser_parts.h"
-#include "tools/scenario/run/fault_target.h"
 #include "tools/scenario/scenario.h"
 
 namespace fencepost::scenario {

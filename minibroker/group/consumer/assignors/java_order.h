@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "minibroker/broker/java_hash.h"
+#include "minibroker/base/java_hash.h"
 
 namespace fencepost::minibroker {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
 #include "minibroker/broker/replicas.h"
 #include "minibroker/log/own_batches.h"
 #include "minibroker/transaction/transaction_log.h"

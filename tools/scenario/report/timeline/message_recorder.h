@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "minibroker/cluster.h"
-#include "minibroker/sim/observer.h"
+#include "minibroker/faults/observer.h"
 #include "tools/scenario/report/timeline/event.h"
 #include "tools/scenario/run/topic_names.h"
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "minibroker/broker/internal_topics.h"
+#include "minibroker/base/internal_topics.h"
 #include "minibroker/server/control/state_json.h"
 #include "minibroker/sim/world.h"
 #include "tools/scenario/report/timeline/log_change.h"

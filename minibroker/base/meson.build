@@ -1,0 +1,5 @@
+minibroker_sources += files(
+  'internal_topics.cc',
+  'java_hash.cc',
+  'log_errors.cc',
+)

@@ -1,0 +1,7 @@
+minibroker_sources += files(
+  'cut_points.cc',
+  'fault_plan.cc',
+  'id_pattern.cc',
+  'links.cc',
+  'network.cc',
+)

@@ -1,0 +1,193 @@
+#include "tools/cli/cluster_command.h"
+
+#include <asio/signal_set.hpp>
+#include <asio/steady_timer.hpp>
+#include <csignal>
+#include <cstdio>
+#include <cstdlib>
+
+#include "protocol/base/terminal_text.h"
+#include "protocol/base/text.h"
+#include "tools/cli/complain.h"
+#include "tools/cli/exit_code.h"
+#include "tools/cli/scalars.h"
+
+namespace fencepost::tools {
+
+void ClusterOptions::add_to(CLI::App& app) {
+  app.add_option("--bootstrap,--bootstrap-server", bootstrap,
+                 "The cluster, HOST:PORT[,HOST:PORT] (default: bootstrap.servers of the settings)");
+  app.add_option("--timeout", timeout, "Request timeout, such as 500ms, 30s or 2m");
+  app.add_option("--command-config", property_file, "Kafka client properties file");
+  app.add_option("-X", settings, "Client setting, such as security.protocol=SSL")
+      ->allow_extra_args(false);
+  app.add_option("--proxy", proxy, "SOCKS5 proxy as HOST:PORT, for example from ssh -D");
+}
+
+namespace {
+
+// A file that cannot be read: the command line names it, or a property does.
+Error wrong_input(const Error& error) {
+  return error.kind == ErrorKind::io ? invalid_argument(error.text) : error;
+}
+
+Result<client::Configuration> configuration_of(const ClusterOptions& options) {
+  client::Configuration configuration;
+  for (const std::string& setting : settings_from_environment())
+    if (Result<void> set = configuration.set(setting); !set) return set.error();
+  if (!options.property_file.empty())
+    if (Result<void> read = configuration.read_file(options.property_file); !read)
+      return wrong_input(read.error());
+  for (const std::string& setting : options.settings)
+    if (Result<void> set = configuration.set(setting); !set) return set.error();
+  return configuration;
+}
+
+Result<std::vector<client::Address>> bootstrap_of(const ClusterOptions& options,
+                                                  const client::Configuration& configuration) {
+  if (!options.bootstrap.empty()) return client::parse_bootstrap_servers(options.bootstrap);
+  Result<std::vector<client::Address>> addresses = configuration.bootstrap_servers();
+  if (!addresses || !addresses->empty()) return addresses;
+  return invalid_argument("--bootstrap is required, or bootstrap.servers in --command-config");
+}
+
+}  // namespace
+
+std::vector<std::string> settings_from_environment() {
+  std::vector<std::string> settings;
+  const char* java_options = std::getenv("KAFKA_OPTS");
+  for (const std::string& option : split_at(java_options == nullptr ? "" : java_options, ' '))
+    if (option.starts_with("-Djava.security.auth.login.config="))
+      settings.push_back(option.substr(2));
+  return settings;
+}
+
+Result<ClusterAccess> cluster_access(const ClusterOptions& options) {
+  Result<client::Configuration> configuration = configuration_of(options);
+  if (!configuration) return configuration.error();
+  Result<std::vector<client::Address>> addresses = bootstrap_of(options, *configuration);
+  if (!addresses) return wrong_input(addresses.error());
+  Result<client::ConnectionOptions> connection = configuration->connection();
+  if (!connection) return wrong_input(connection.error());
+  Result<std::optional<client::TlsOptions>> tls = configuration->tls();
+  if (!tls) return wrong_input(tls.error());
+  if (!options.timeout.empty()) {
+    Result<Duration> timeout = parse_duration(options.timeout);
+    if (!timeout) return invalid_argument("--timeout: " + timeout.error().text);
+    if (*timeout == Duration()) return invalid_argument("--timeout has to be longer than 0s");
+    connection->request_timeout = *timeout;
+  }
+  ClusterAccess access;
+  access.transport = client::TcpTransport(std::move(*tls));
+  access.transport.limit_patience(connection->request_timeout);
+  access.bare_transport.limit_patience(connection->request_timeout);
+  if (!options.proxy.empty()) {
+    Result<std::vector<client::Address>> proxy = client::parse_addresses(options.proxy);
+    if (!proxy) return invalid_argument("--proxy: " + proxy.error().text);
+    access.transport.use_proxy(proxy->front());
+    access.bare_transport.use_proxy(proxy->front());
+  }
+  std::vector<std::string> names;
+  for (const client::Address& address : *addresses) names.push_back(to_string(address));
+  access.bootstrap_text = join(names, ",");
+  access.bootstrap = std::move(*addresses);
+  access.configuration = std::move(*configuration);
+  access.connection = std::move(*connection);
+  return access;
+}
+
+Result<std::unique_ptr<ClusterCommand>> ClusterCommand::make(const ClusterOptions& options) {
+  Result<ClusterAccess> access = cluster_access(options);
+  if (!access) return access.error();
+  std::unique_ptr<ClusterCommand> command(new ClusterCommand);
+  command->access_ = std::move(*access);
+  client::ClusterClientOptions client_options;
+  client_options.connection = command->access_.connection;
+  command->cluster_ = std::make_unique<client::ClusterClient>(
+      command->access_.transport, command->clock_, command->access_.bootstrap, client_options);
+  command->listen_for_signals();
+  return command;
+}
+
+std::unique_ptr<client::ClusterClient> ClusterCommand::make_client() {
+  return std::make_unique<client::ClusterClient>(access_.transport, clock_, access_.bootstrap,
+                                                 cluster_->options());
+}
+
+client::Task<bool> ClusterCommand::is_anyone_listening() {
+  for (const client::Address& address : access_.bootstrap) {
+    std::string host = address.host;
+    Result<std::unique_ptr<client::Channel>> channel =
+        co_await access_.bare_transport.connect(std::move(host), address.port);
+    if (channel.ok()) co_return true;
+  }
+  co_return false;
+}
+
+client::Task<void> ClusterCommand::wait_for_broker() {
+  constexpr Duration pause = milliseconds(200);
+  const Instant deadline = clock_.now() + cluster_->options().connection.request_timeout;
+  while (true) {
+    Result<std::shared_ptr<client::Connection>> connection = co_await cluster_->any_connection();
+    if (connection.ok()) co_return Result<void>();
+    if (clock_.now() >= deadline) co_return connection.error();
+    // Who listens and is of no use, as without the right password, will not be in a moment either.
+    Result<bool> listens = co_await is_anyone_listening();
+    if (listens.ok() && *listens) co_return connection.error();
+    co_await clock_.sleep_until(clock_.now() + pause);
+  }
+}
+
+void ClusterCommand::listen_for_signals() {
+  auto signals = std::make_shared<asio::signal_set>(io_, SIGINT, SIGTERM);
+  signals->async_wait([this](const asio::error_code& error, int) {
+    if (!error) is_interrupted_ = true;
+  });
+  signals_ = signals;
+}
+
+bool ClusterCommand::wait(Duration duration) {
+  wait_until([] { return false; }, duration);
+  return !is_interrupted_;
+}
+
+bool ClusterCommand::wait_until(const std::function<bool()>& done, Duration patience) {
+  asio::steady_timer timer(io_, patience);
+  auto is_over = std::make_shared<bool>(false);
+  timer.async_wait([is_over](const asio::error_code&) { *is_over = true; });
+  run_until([&done, &is_over] { return *is_over || done(); });
+  return done();
+}
+
+void say(const std::string& line) {
+  std::puts(escape_controls(line).c_str());
+  std::fflush(stdout);
+}
+
+int report_error(const std::string& command, const Error& error) {
+  complain("fencepost {}: {}\n", command, error.text);
+  switch (error.kind) {
+    case ErrorKind::invalid_argument:
+    case ErrorKind::not_encodable:
+      return exit_wrong_input;
+    case ErrorKind::malformed:
+    case ErrorKind::unsupported_version:
+    case ErrorKind::stalled:
+    case ErrorKind::refused:
+    case ErrorKind::untrusted:
+    case ErrorKind::io:
+    case ErrorKind::truncated:
+      return exit_not_held;
+    case ErrorKind::cannot_connect:
+    case ErrorKind::unknown_outcome:
+    case ErrorKind::closed:
+      return exit_unreachable;
+  }
+  return exit_not_held;
+}
+
+int refuse(const std::string& command, std::string text) {
+  return report_error(command, invalid_argument(std::move(text)));
+}
+
+}  // namespace fencepost::tools

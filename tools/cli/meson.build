@@ -1,0 +1,6 @@
+# What the commands share. cluster_command.cc and topics.cc are compiled with other sources that
+# include CLI11, which is slow to parse.
+cli_dependencies = [protocol, dependency('fmt'), dependency('nlohmann_json')]
+cli = declare_dependency(dependencies: cli_dependencies,
+  link_with: static_library('cli', 'read_input.cc', 'scalars.cc', 'table.cc',
+    dependencies: cli_dependencies, override_options: hardly_optimised))

@@ -1,0 +1,26 @@
+// The topics of a command: those it makes for its own use, and those that have to be there.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "client/cluster_client.h"
+#include "tools/cli/cluster_command.h"
+
+namespace fencepost::tools {
+
+// All alike; their partitions have leaders then. Error refused: one of them; the others are there
+// then.
+client::Task<void> create_topics(client::ClusterClient& cluster, std::vector<std::string> names,
+                                 int partitions, int replicas, bool is_compacted = false);
+
+// Whether the cluster has that partition, asked once: a person who mistypes wants to know at once.
+// Errors: refused when it has not; those of a call.
+client::Task<void> require_partition(client::ClusterClient& cluster, TopicPartition partition);
+// The exit code of the command when that partition is missing, with the reason printed, or when
+// Ctrl-C came; nothing when it is there.
+std::optional<int> exit_if_missing(ClusterCommand& command, const std::string& name,
+                                   TopicPartition partition);
+
+}  // namespace fencepost::tools

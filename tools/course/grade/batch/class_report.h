@@ -1,0 +1,17 @@
+// Formats results for a terminal and for a spreadsheet. File names and messages hold text that
+// students chose, and neither program may act on it.
+#pragma once
+
+#include "tools/course/grade/exercise.h"
+#include "tools/course/grade/verdict.h"
+
+namespace fencepost::grade {
+
+// A result is the JSON form of a verdict, with "submission" and "exercise" added.
+std::string result_text(const Json& result);
+std::string results_csv(const std::vector<Json>& results);
+
+// The task with its questions or rules, for a student who works in a terminal.
+std::string task_text(const Exercise& exercise);
+
+}  // namespace fencepost::grade

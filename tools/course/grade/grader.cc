@@ -1,0 +1,88 @@
+#include "tools/course/grade/grader.h"
+
+#include "tools/course/grade/edit_rules.h"
+#include "tools/course/grade/playthrough.h"
+#include "tools/course/grade/predict.h"
+#include "tools/course/grade/repair.h"
+#include "tools/scenario/parse/parser_parts.h"
+#include "tools/scenario/parser.h"
+
+namespace fencepost::grade {
+
+namespace {
+
+struct Submission {
+  Verdict form;  // a pass if the submission can be graded
+  Node root = {};
+  std::vector<Step> steps = {};  // of a repair
+};
+
+Verdict check_schedule(const Node& root) {
+  scenario::Mistakes mistakes;
+  const Node* schedule = root.find("schedule");
+  if (schedule == nullptr || !(schedule->is_list() || schedule->is_null())) {
+    mistakes.add(root.place, "write schedule: [MOVE, ...], as in starter.yaml");
+  } else {
+    mistakes.check_keys(root, {"schedule"}, "a schedule file");
+    for (const Node& move : schedule->items)
+      if (!move.is_scalar()) mistakes.add(move.place, "a move is plain text, such as P.produce");
+  }
+  return verdict_of(Status::invalid, "syntax", mistakes.list());
+}
+
+Verdict grade_schedule(const Scenario& world, const Node& root) {
+  Playthrough game(world, world.variants.front());
+  for (const Node& move : root.find("schedule")->items) {
+    if (game.execution().violation()) break;
+    if (const Result<void> played = game.play(move.text); !played)
+      return verdict_of(Status::failed, "move", {{move.place, played.error().text}});
+  }
+  if (const std::vector<Move> next = game.moves(); next.size() == 1 && !next[0].choice)
+    game.play(next[0].id).value();
+  if (game.execution().violation()) return {Status::passed, {}, game.counterexample()};
+  return {Status::failed, {{"schedule", "every property still holds; " + game.describe_moves()}}};
+}
+
+Submission parse_submission(const Exercise& exercise, const std::string& text) {
+  if (text.size() > submission_bytes_max)
+    return {verdict_of(Status::invalid, "file", {{{}, "the submission is larger than 64 KiB"}})};
+  std::vector<Mistake> mistakes;
+  const Node root = scenario::parse_document(text, mistakes);
+  if (!mistakes.empty()) return {verdict_of(Status::invalid, "syntax", mistakes)};
+  if (exercise.kind == Kind::predict) return {check_answers(exercise, root), root};
+  if (exercise.kind == Kind::break_design) return {check_schedule(root), root};
+  scenario::ParsedScenario parsed = scenario::parse_scenario("submission", text);
+  if (!parsed.mistakes.empty()) return {verdict_of(Status::invalid, "syntax", parsed.mistakes)};
+  return {verdict_of(Status::failed, "edit", forbidden_edits(exercise, root)), root,
+          std::move(parsed.scenario.steps)};
+}
+
+Result<Verdict> judge(const Exercise& exercise, Submission submission,
+                      const SearchObserver& observer) {
+  if (submission.form.status != Status::passed) return std::move(submission.form);
+  if (exercise.kind == Kind::predict) return grade_answers(exercise, submission.root);
+  if (exercise.kind == Kind::break_design)
+    return grade_schedule(exercise.scenario, submission.root);
+  return grade_repair(exercise, std::move(submission.steps), observer);
+}
+
+}  // namespace
+
+std::size_t score_max(const Exercise& exercise) {
+  return exercise.kind == Kind::predict ? exercise.questions.size() : 1;
+}
+
+Verdict check_submission(const Exercise& exercise, const std::string& text) {
+  return parse_submission(exercise, text).form;
+}
+
+Result<Verdict> grade_submission(const Exercise& exercise, const std::string& text,
+                                 const SearchObserver& observer) {
+  Result<Verdict> verdict = judge(exercise, parse_submission(exercise, text), observer);
+  if (!verdict) return verdict;
+  verdict->score_max = score_max(exercise);
+  if (verdict->status == Status::passed) verdict->score = verdict->score_max;
+  return verdict;
+}
+
+}  // namespace fencepost::grade

@@ -1,0 +1,5 @@
+# The TCP fault proxy.
+faults_dependencies = [client, minibroker, dependency('threads')]
+faults = declare_dependency(dependencies: faults_dependencies,
+  link_with: static_library('faults', 'fault_proxy.cc', 'fault_router.cc', 'frame_socket.cc',
+    dependencies: faults_dependencies, override_options: hardly_optimised))

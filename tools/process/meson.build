@@ -1,0 +1,8 @@
+# Child processes and temporary folders.
+process = declare_dependency(dependencies: [protocol],
+  link_with: static_library('process', files(
+    'child_process.cc',
+    'process_tree.cc',
+    'scratch_directory.cc',
+    'watchdog.cc',
+  ), dependencies: [protocol], override_options: hardly_optimised))

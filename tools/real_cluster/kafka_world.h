@@ -1,0 +1,30 @@
+// One variant's use of a throw-away cluster.
+#pragma once
+
+#include <memory>
+#include <string>
+#include "tools/real_cluster/real_faults.h"
+#include "tools/real_cluster/real_world.h"
+
+namespace fencepost::kafka {
+
+class KafkaWorld : public scenario::RealWorld {
+ public:
+  KafkaWorld(std::shared_ptr<LocalCluster> cluster, ClusterPlan plan);
+
+  // Waits for the brokers and creates the topics. `is_new` if no variant has used the cluster.
+  Result<void> prepare(const std::string& name_prefix, bool is_new);
+  scenario::FaultTarget& faults() { return faults_; }
+  void settle() override { settler_.settle(); }
+
+ private:
+  void allocate_producer_ids();
+
+  std::shared_ptr<LocalCluster> cluster_;
+  ClusterPlan plan_;
+  AdminChannel admin_{*this, *cluster_};
+  Settler settler_{*this, *cluster_, admin_, plan_.session_timeout};
+  RealFaults faults_{*this, *cluster_, plan_, admin_, settler_};
+};
+
+}  // namespace fencepost::kafka

@@ -1,0 +1,18 @@
+# Throw-away real Kafka clusters.
+real_cluster_sources = files(
+  'admin_channel.cc',
+  'distribution.cc',
+  'kafka_world.cc',
+  'launcher.cc',
+  'local_cluster.cc',
+  'log_files.cc',
+  'node_config.cc',
+  'placement.cc',
+  'real_faults.cc',
+  'real_world.cc',
+  'settler.cc',
+)
+real_cluster_dependencies = [cli, faults, process, simulation]
+real_cluster = declare_dependency(dependencies: real_cluster_dependencies,
+  link_with: static_library('real_cluster', real_cluster_sources,
+    dependencies: real_cluster_dependencies, override_options: hardly_optimised))

@@ -1,0 +1,163 @@
+#include "tools/scenario/explore/program.h"
+
+#include <algorithm>
+
+namespace fencepost::scenario {
+
+namespace {
+
+// Whether two actors that do this cannot be told apart by it. In a group they can: members are
+// given partitions in the order of their names.
+bool are_alike(const ProgramStep& one, const ProgramStep& other) {
+  const Step& a = *one.step;
+  const Step& b = *other.step;
+  return one.stretch == other.stretch && a.verb == b.verb && !a.verb->name.starts_with("join") &&
+         a.source == b.source && !a.expect && !b.expect && a.lose_reply == b.lose_reply &&
+         a.retry == b.retry;
+}
+
+}  // namespace
+
+Program::Program(const Scenario& scenario, const Variant& variant)
+    : scenario_(scenario), variant_(variant), bounds_(scenario.explore.value_or(ExploreBounds{})) {
+  for (const Step& step : scenario.steps) {
+    if (!step.runs_in(variant.name)) continue;
+    classify(step);
+    if (step.actor.empty()) {
+      barriers_.push_back(&step);
+      continue;
+    }
+    auto at = std::find_if(actors_.begin(), actors_.end(),
+                           [&](const ActorProgram& it) { return it.name == step.actor; });
+    if (at == actors_.end()) at = actors_.insert(at, ActorProgram{step.actor, {}});
+    at->steps.push_back({&step, static_cast<int>(barriers_.size())});
+  }
+  find_twins();
+}
+
+bool reconfigures_cluster(const Step& step) {
+  const std::string_view verb = step.verb->name;
+  return verb.starts_with("create_") || verb.starts_with("delete_") || verb.starts_with("alter_") ||
+         verb == "update_features" || verb == "elect_leaders";
+}
+
+void Program::classify(const Step& step) {
+  const Outcome* outcome = expected(step);
+  if (step.arguments.has("producer_id") ||
+      (outcome != nullptr && outcome->values.find("producer_id") != nullptr))
+    names_producer_ids_ = true;
+  const bool is_scripted_fault =
+      step.actor.empty() && step.verb->name != "note" && step.verb->name != "clock.advance";
+  if (scenario_.defect || variant_.defect || is_scripted_fault || reconfigures_cluster(step) ||
+      names_producer_ids_ || step.arguments.has("member_id") ||
+      step.source.find("__") != std::string::npos)
+    is_ordinary_ = false;
+}
+
+void Program::find_twins() {
+  const auto is_named = [this](const ActorProgram& actor) {
+    return std::ranges::any_of(barriers_, [&actor](const Step* barrier) {
+      return barrier->source.find(actor.name) != std::string::npos;
+    });
+  };
+  for (std::size_t i = 1; i < actors_.size(); ++i)
+    for (std::size_t earlier = 0; earlier < i && !actors_[i].twin; ++earlier)
+      if (std::ranges::equal(actors_[i].steps, actors_[earlier].steps, are_alike) &&
+          !is_named(actors_[i]) && !is_named(actors_[earlier]))
+        actors_[i].twin = earlier;
+}
+
+const Step& Program::deviating(const Step& step, const Deviation& deviation) {
+  if (deviation == Deviation{}) return step;
+  std::unique_ptr<const Step>& place = deviating_[{&step, deviation}];
+  if (place != nullptr) return *place;
+  auto changed = std::make_unique<Step>(step);
+  if (deviation.is_abort) {
+    changed->arguments.set("result", std::string("abort"));
+    Node& written = changed->written;
+    const auto result = std::find_if(written.entries.begin(), written.entries.end(),
+                                     [](const Node::Entry& it) { return it.key == "result"; });
+    if (result != written.entries.end())
+      result->value.text = "abort";
+    else
+      written = Node{NodeKind::scalar, written.place, "abort", {}, {}};
+  }
+  changed->lose_reply = changed->lose_reply || deviation.is_reply_lost;
+  if (!deviation.hold.empty()) {
+    changed->hold = deviation.hold;
+    changed->retry = false;  // the actor has gone on: nobody asks again when it is answered late
+  }
+  place = std::move(changed);
+  return *place;
+}
+
+const Outcome* Program::expected(const Step& step) const {
+  return step.expect ? step.expect->in(variant_.name) : nullptr;
+}
+
+// An `expect` describes one order, so other orders retry through its error. MEMBER_ID_REQUIRED
+// comes in every order.
+std::vector<std::string> Program::final_errors(const Step& step) const {
+  const Outcome* outcome = expected(step);
+  if (outcome == nullptr) return {};
+  std::vector<std::string> errors = outcome->errors;
+  if (!step.expect->is_required)
+    std::erase_if(errors, [](const std::string& it) { return it != "MEMBER_ID_REQUIRED"; });
+  return errors;
+}
+
+void Program::note_answer(const Step& step, const Answer& answer) {
+  const std::less<const Step*> is_before;
+  if (is_before(&step, &scenario_.steps.front()) || is_before(&scenario_.steps.back(), &step))
+    return;
+  bool& is_expected = answered_[index_of(step)];
+  is_expected = is_expected || !compare(expected(step), answer);
+}
+
+std::string step_label(const Step& step) {
+  return "line " + std::to_string(step.place.line) + ", " +
+         (step.actor.empty() ? "" : step.actor + ".") + std::string(step.verb->name);
+}
+
+void add_answers(AnsweredSteps& all, const AnsweredSteps& more) {
+  for (const auto& [step, is_expected] : more) all[step] |= is_expected;
+}
+
+std::vector<Mistake> explore_refusals(const Scenario& scenario) {
+  std::vector<Mistake> mistakes = step_refusals(scenario);
+  const bool has_requirement = std::ranges::any_of(
+      scenario.steps, [](const Step& step) { return step.expect && step.expect->is_required; });
+  if (scenario.always.empty() && scenario.finally.empty() && !has_requirement)
+    mistakes.insert(
+        mistakes.begin(),
+        {{1, 1}, "there is no property to check; write always: [...], or require beside a step"});
+  return mistakes;
+}
+
+bool runs_processor(const Scenario& scenario, const Variant& variant) {
+  return std::ranges::any_of(scenario.steps, [&variant](const Step& step) {
+    return step.verb->kind == VerbKind::processor && step.runs_in(variant.name);
+  });
+}
+
+std::vector<Mistake> step_refusals(const Scenario& scenario) {
+  std::vector<Mistake> mistakes;
+  if (std::ranges::all_of(scenario.variants,
+                          [&](const Variant& it) { return runs_processor(scenario, it); }))
+    mistakes.push_back(
+        {{1, 1}, "explore cannot schedule a real Processor; use run, or torture --simulated"});
+  for (const Step& step : scenario.steps) {
+    const std::string_view verb = step.verb->name;
+    if (step.hold || verb == "release")
+      mistakes.push_back({step.place,
+                          "explore holds and releases requests itself; write "
+                          "explore: {held: 1} instead"});
+    if (step.as || verb == "await")
+      mistakes.push_back({step.place,
+                          "explore does one step after another; leave out 'as' and "
+                          "'await'"});
+  }
+  return mistakes;
+}
+
+}  // namespace fencepost::scenario

@@ -1,0 +1,21 @@
+// Finds the scenario that a command-line argument names: a file, or a built-in lab.
+#pragma once
+
+#include <string>
+
+#include "protocol/base/result.h"
+#include "tools/scenario/labs/built_in.h"
+
+namespace fencepost::tools {
+
+// Returns null unless the name matches exactly.
+const BuiltInScenario* find_built_in(const std::string& name);
+
+// Returns a suffix for an error message, which names a similar built-in scenario if there is one.
+std::string built_in_hint(const std::string& name);
+
+// Reads the file of this name, or else the built-in scenario. A name that ends in ".yaml" is always
+// a file, so a wrong path to an edited lab never runs the original.
+Result<std::string> read_file_or_built_in(const std::string& name);
+
+}  // namespace fencepost::tools

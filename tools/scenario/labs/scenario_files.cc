@@ -1,0 +1,37 @@
+#include "tools/scenario/labs/scenario_files.h"
+
+#include "tools/cli/complain.h"
+#include "tools/cli/exit_code.h"
+#include "tools/scenario/labs/lookup.h"
+#include "tools/scenario/parser.h"
+
+namespace fencepost::tools {
+
+int refuse(const std::string& text) {
+  complain("{}\n", text);
+  return exit_wrong_input;
+}
+
+std::optional<std::vector<scenario::Scenario>> read_scenarios(const std::vector<std::string>& files,
+                                                              const Refusals& refusals) {
+  std::vector<scenario::Scenario> scenarios;
+  bool is_good = true;
+  for (const std::string& file : files) {
+    const Result<std::string> text = read_file_or_built_in(file);
+    if (!text) {
+      refuse(text.error().text);
+      is_good = false;
+      continue;
+    }
+    scenario::ParsedScenario parsed = scenario::parse_scenario(file, *text);
+    std::vector<scenario::Mistake> mistakes = std::move(parsed.mistakes);
+    if (mistakes.empty()) mistakes = refusals(parsed.scenario);
+    for (const scenario::Mistake& mistake : mistakes) refuse(to_string(file, mistake));
+    is_good = is_good && mistakes.empty();
+    scenarios.push_back(std::move(parsed.scenario));
+  }
+  if (!is_good) return std::nullopt;
+  return scenarios;
+}
+
+}  // namespace fencepost::tools
