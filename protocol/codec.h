@@ -47,6 +47,11 @@ struct Codec {
   static std::string to_json(const Message& message, int version);
   static Result<Message> from_json(const JsonValue& json, int version);
   static std::vector<FieldDescription> describe();
+
+  // Conversions for callers that do not need the message itself; see MessageType.
+  static Result<std::string> bytes_to_json(const SharedBytes& bytes, int version);
+  static Result<Frame> json_to_bytes(const JsonValue& json, int version);
+  static Result<Frame> recode(const SharedBytes& bytes, int version);
 };
 
 }  // namespace fencepost::protocol

@@ -2,7 +2,6 @@
 // through pointers. So the walks are compiled once, and a message costs only its tables.
 #pragma once
 
-#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <optional>
@@ -11,6 +10,7 @@
 #include <string_view>
 #include <tuple>
 #include <type_traits>
+#include <utility>
 #include <vector>
 
 #include "protocol/base/bytes.h"
@@ -82,8 +82,8 @@ struct StructTable {
 };
 
 template <class T>
-concept Struct = requires {
-  T::fields();
+concept Struct = requires(T structure) {
+  structure.unknown_tagged_fields;
 };
 
 template <Struct S>
@@ -163,46 +163,71 @@ struct TypeOf<std::optional<T>> {
   }
 };
 
-// The table of a struct, with the value whose members are the defaults of its fields.
+// What fields() returns to the codec: the fields side by side, without the constructors and
+// conversions of std::tuple.
+template <std::size_t index, class F>
+struct FieldSlot {
+  F field;
+};
+template <class Indexes, class... Fields>
+struct FieldSlots;
+template <std::size_t... index, class... Fields>
+struct FieldSlots<std::index_sequence<index...>, Fields...> : FieldSlot<index, Fields>... {};
+
+template <class... Fields>
+struct FieldList {
+  using Slots = FieldSlots<std::index_sequence_for<Fields...>, Fields...>;
+  constexpr explicit FieldList(Fields... fields) : slots{{fields}...} {}
+  Slots slots;
+};
+
 template <Struct S>
-struct TableOf {
-  static constexpr auto list = S::fields();
-  static constexpr std::size_t field_count = std::tuple_size_v<decltype(S::fields())>;
+constexpr auto slots_of() {
+  if constexpr (requires { S::template fields<S, FieldList>(); })
+    return S::template fields<S, FieldList>().slots;
+  else  // A message of another program may return only a std::tuple.
+    return std::apply(
+        [](auto... fields) { return FieldList<decltype(fields)...>(fields...).slots; },
+        S::fields());
+}
 
-  S defaults{};
-  std::array<FieldTable, field_count> fields;
-  StructTable table;
+template <class S, class Member>
+constexpr FieldTable row_of(const Field<S, Member>& field) {
+  return {field.name,     &type_of<Member>,        0,
+          field.versions, field.nullable_versions, field.tagged_versions,
+          field.tag,      field.is_ignorable,      field.is_never_flexible};
+}
 
-  TableOf()
-      : fields(std::apply(
-            [this](const auto&... field) {
-              return std::array<FieldTable, field_count>{this->row(field)...};
-            },
-            list)) {
-    table.fields = fields;
-    table.unknown_tagged_fields_offset = offset_of(&defaults.unknown_tagged_fields);
-    table.default_value = &defaults;
-    table.has_tagged_fields = std::ranges::any_of(
-        fields, [](const FieldTable& field) { return !field.tagged_versions.is_empty(); });
-    if constexpr (requires { S::type_name; }) table.type_name = S::type_name;
-  }
+// Sets the offsets in `fields` and returns their table. `members` has the address within `defaults`
+// of each field's member, and then that of unknown_tagged_fields.
+StructTable complete_table(std::string_view type_name, std::span<FieldTable> fields,
+                           const void* defaults, const void* const* members);
 
-  std::size_t offset_of(const void* member) const {
-    return static_cast<std::size_t>(static_cast<const std::uint8_t*>(member) -
-                                    reinterpret_cast<const std::uint8_t*>(&defaults));
-  }
-  template <class Member>
-  FieldTable row(const Field<S, Member>& field) const {
-    return {field.name,     &type_of<Member>,        offset_of(&(defaults.*field.member)),
-            field.versions, field.nullable_versions, field.tagged_versions,
-            field.tag,      field.is_ignorable,      field.is_never_flexible};
+template <Struct S, class Slots>
+struct TableOf;
+
+template <Struct S, std::size_t... index, class... Fields>
+struct TableOf<S, FieldSlots<std::index_sequence<index...>, Fields...>> {
+  static constexpr auto slots = slots_of<S>();
+  template <std::size_t i, class F>
+  static constexpr const F& at = static_cast<const FieldSlot<i, F>&>(slots).field;
+
+  // Call it once. All but the offsets is constant data, so there is little code to compile.
+  [[gnu::cold, gnu::noinline]] static StructTable make() {
+    static const S defaults{};
+    static constinit std::array<FieldTable, sizeof...(Fields)> fields{row_of(at<index, Fields>)...};
+    const void* const members[] = {&(defaults.*at<index, Fields>.member)...,
+                                   &defaults.unknown_tagged_fields};
+    std::string_view type_name;
+    if constexpr (requires { S::type_name; }) type_name = S::type_name;
+    return complete_table(type_name, fields, &defaults, members);
   }
 };
 
 template <Struct S>
 const StructTable& table_of() {
-  static const TableOf<S> made;
-  return made.table;
+  static const StructTable table = TableOf<S, decltype(slots_of<S>())>::make();
+  return table;
 }
 
 }  // namespace fencepost::protocol::walk

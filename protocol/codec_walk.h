@@ -70,6 +70,51 @@ std::optional<Error> from_json(const JsonValue& json, const StructTable& table, 
 std::string type_name(const ValueType& type);
 std::vector<FieldDescription> describe(const StructTable& table);
 
+// A whole message as data. The functions that take it are compiled once, and Codec only forwards
+// to them. Each fails unless the message has the version.
+struct MessageTable {
+  const MessageInfo& info;
+  const StructTable& (*table)();
+  void* (*create)();  // a default message on the heap
+  void (*destroy)(void* message);
+};
+
+// Fills a default message from the source. Both have one signature, so that each message needs only
+// one read_message().
+using ReadMessage = std::optional<Error>(const MessageTable& type, const void* source, int version,
+                                         void* message);
+ReadMessage decode_message;     // the source is a SharedBytes
+ReadMessage message_from_json;  // the source is a JsonValue
+Result<void> encode_message(const MessageTable& type, Writer& writer, const void* message,
+                            int version);
+Result<Frame> encode_message(const MessageTable& type, const void* message, int version);
+Result<std::string> bytes_to_json(const MessageTable& type, const SharedBytes& bytes, int version);
+Result<Frame> json_to_bytes(const MessageTable& type, const JsonValue& json, int version);
+Result<Frame> recode(const MessageTable& type, const SharedBytes& bytes, int version);
+// Does not check the version.
+bool annotate_message(const MessageTable& type, Reader& reader, int version,
+                      Annotation& annotation);
+
+template <class Message>
+[[gnu::cold]] void* create_message() {
+  return new Message;
+}
+template <class Message>
+[[gnu::cold]] void destroy_message(void* message) {
+  delete static_cast<Message*>(message);
+}
+template <class Message>
+inline constexpr MessageTable message_table{Message::info, &table_of<Message>,
+                                            &create_message<Message>, &destroy_message<Message>};
+
+template <class Message>
+[[gnu::noinline]] Result<Message> read_message(ReadMessage* read, const void* source, int version) {
+  Message message;
+  if (auto error = read(message_table<Message>, source, version, &message))
+    return *std::move(error);
+  return message;
+}
+
 }  // namespace fencepost::protocol::walk
 
 namespace fencepost::protocol {
@@ -82,35 +127,22 @@ bool Codec<Message>::decode(Reader& reader, int version, Message& message) {
 
 template <class Message>
 bool Codec<Message>::annotate(Reader& reader, int version, Annotation& annotation) {
-  Message message;
-  return walk::annotate(reader, walk::table_of<Message>(), &message,
-                        walk::context_of(Message::info, version), annotation);
+  return walk::annotate_message(walk::message_table<Message>, reader, version, annotation);
 }
 
 template <class Message>
 Result<Message> Codec<Message>::decode(const SharedBytes& bytes, int version) {
-  if (auto error = walk::unsupported(Message::info, version)) return *std::move(error);
-  Reader reader(bytes);
-  Message message;
-  if (!decode(reader, version, message) || !walk::expect_end(reader)) return reader.error();
-  return message;
+  return walk::read_message<Message>(&walk::decode_message, &bytes, version);
 }
 
 template <class Message>
 Result<void> Codec<Message>::encode(Writer& writer, const Message& message, int version) {
-  auto error = walk::unsupported(Message::info, version);
-  if (!error)
-    error = walk::encode(writer, walk::table_of<Message>(), &message,
-                         walk::context_of(Message::info, version));
-  if (error) return *std::move(error);
-  return {};
+  return walk::encode_message(walk::message_table<Message>, writer, &message, version);
 }
 
 template <class Message>
 Result<Frame> Codec<Message>::encode(const Message& message, int version) {
-  Writer writer;
-  if (Result<void> done = encode(writer, message, version); !done) return done.error();
-  return writer.finish();
+  return walk::encode_message(walk::message_table<Message>, &message, version);
 }
 
 template <class Message>
@@ -121,13 +153,22 @@ std::string Codec<Message>::to_json(const Message& message, int version) {
 
 template <class Message>
 Result<Message> Codec<Message>::from_json(const JsonValue& json, int version) {
-  auto error = walk::unsupported(Message::info, version);
-  Message message;
-  if (!error)
-    error = walk::from_json(json, walk::table_of<Message>(), &message,
-                            walk::context_of(Message::info, version));
-  if (error) return *std::move(error);
-  return message;
+  return walk::read_message<Message>(&walk::message_from_json, &json, version);
+}
+
+template <class Message>
+Result<std::string> Codec<Message>::bytes_to_json(const SharedBytes& bytes, int version) {
+  return walk::bytes_to_json(walk::message_table<Message>, bytes, version);
+}
+
+template <class Message>
+Result<Frame> Codec<Message>::json_to_bytes(const JsonValue& json, int version) {
+  return walk::json_to_bytes(walk::message_table<Message>, json, version);
+}
+
+template <class Message>
+Result<Frame> Codec<Message>::recode(const SharedBytes& bytes, int version) {
+  return walk::recode(walk::message_table<Message>, bytes, version);
 }
 
 template <class Message>

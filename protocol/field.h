@@ -1,7 +1,8 @@
 // One field of a message: its name in Kafka's schema, the member that holds it, and the versions
 // that carry it. A message lists its fields once, in wire order; every walk (encode, decode, JSON,
 // description) goes over that one list. fields() is a template so that only the walks pay for it:
-// whoever includes a message compiles none of the list.
+// whoever includes a message compiles none of the list. Its parameter List is the container that
+// it returns; the codec passes one that compiles much faster than the default, std::tuple.
 #pragma once
 
 #include <cstdint>

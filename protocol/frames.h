@@ -17,19 +17,21 @@ const Api& api_of() {
   return *find_api(api_key_of<Message>);
 }
 
+// The headers that belong to a version of an API. They are not templates, so that they are compiled
+// once for all messages.
+void write_request_header(Writer& writer, ApiKey key, int version, std::int32_t correlation_id,
+                          std::string&& client_id);
+void write_response_header(Writer& writer, ApiKey key, int version, std::int32_t correlation_id);
+// The rest of a response frame after its header.
+Result<SharedBytes> skip_response_header(const SharedBytes& frame, ApiKey key, int version);
+
 // Header and message in one buffer. Fields that the version cannot carry have to be ignorable:
 // anything else is our mistake.
 template <class Request>
 Frame encode_request(const Request& request, int version, std::int32_t correlation_id,
                      std::string client_id) {
-  const RequestHeader header{Request::info.api_key,
-                             static_cast<std::int16_t>(version),
-                             correlation_id,
-                             std::move(client_id),
-                             {}};
   Writer writer;
-  const int header_version = request_header_version(api_of<Request>(), version);
-  Codec<RequestHeader>::encode(writer, header, header_version).value();
+  write_request_header(writer, api_key_of<Request>, version, correlation_id, std::move(client_id));
   Codec<Request>::encode(writer, request, version).value();
   return writer.finish();
 }
@@ -50,10 +52,8 @@ inline std::optional<RequestHeader> read_request_header(Reader& reader) {
 // Error not_encodable for a text above 32767 bytes: it may repeat what a client has sent.
 template <class Response>
 Result<Frame> encode_response(const Response& response, int version, std::int32_t correlation_id) {
-  const ResponseHeader header{correlation_id, {}};
   Writer writer;
-  const int header_version = response_header_version(api_of<Response>(), version);
-  Codec<ResponseHeader>::encode(writer, header, header_version).value();
+  write_response_header(writer, api_key_of<Response>, version, correlation_id);
   const Result<void> written = Codec<Response>::encode(writer, response, version);
   if (!written) return written.error();
   return writer.finish();
@@ -62,11 +62,9 @@ Result<Frame> encode_response(const Response& response, int version, std::int32_
 // The message behind the header.
 template <class Response>
 Result<Response> decode_response(const SharedBytes& frame, int version) {
-  Reader reader(frame);
-  ResponseHeader header;
-  const int header_version = response_header_version(api_of<Response>(), version);
-  if (!Codec<ResponseHeader>::decode(reader, header_version, header)) return reader.error();
-  return Codec<Response>::decode(frame.slice(reader.offset(), reader.remaining()), version);
+  const Result<SharedBytes> body = skip_response_header(frame, api_key_of<Response>, version);
+  if (!body) return body.error();
+  return Codec<Response>::decode(*body, version);
 }
 
 }  // namespace fencepost::protocol

@@ -25,22 +25,10 @@ template <class Message>
 constexpr MessageType message_type() {
   return {
       &Message::info,
-      [](const SharedBytes& bytes, int version) -> Result<std::string> {
-        const Result<Message> message = Codec<Message>::decode(bytes, version);
-        if (!message) return message.error();
-        return Codec<Message>::to_json(*message, version);
-      },
+      &Codec<Message>::bytes_to_json,
       &Codec<Message>::annotate,
-      [](const JsonValue& json, int version) -> Result<Frame> {
-        const Result<Message> message = Codec<Message>::from_json(json, version);
-        if (!message) return message.error();
-        return Codec<Message>::encode(*message, version);
-      },
-      [](const SharedBytes& bytes, int version) -> Result<Frame> {
-        const Result<Message> message = Codec<Message>::decode(bytes, version);
-        if (!message) return message.error();
-        return Codec<Message>::encode(*message, version);
-      },
+      &Codec<Message>::json_to_bytes,
+      &Codec<Message>::recode,
       &Codec<Message>::describe,
   };
 }

@@ -37,4 +37,16 @@ std::string to_string(const Error& error) {
   return out;
 }
 
+void result_detail::copy_error(Error* storage, const Error& error) {
+  ::new (storage) Error(error);
+}
+
+void result_detail::move_error(Error* storage, Error& error) noexcept {
+  ::new (storage) Error(std::move(error));
+}
+
+void result_detail::destroy_error(Error& error) noexcept {
+  error.~Error();
+}
+
 }  // namespace fencepost

@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstddef>
+#include <new>
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <utility>
 #include <variant>
 
@@ -46,43 +48,98 @@ bool is_retriable(const Error& error);
 // One line: the text, with field and offset where the kind has them.
 std::string to_string(const Error& error);
 
+// For Result only: these construct and destroy its Error out of line, so that the many error paths
+// cost one call each to compile.
+namespace result_detail {
+[[gnu::cold]] void copy_error(Error* storage, const Error& error);
+[[gnu::cold]] void move_error(Error* storage, Error& error) noexcept;
+[[gnu::cold]] void destroy_error(Error& error) noexcept;
+}  // namespace result_detail
+
+// A union, not a std::variant: nearly every file uses many Result types, and each std::variant
+// costs the compiler dozens of class and function instantiations.
 template <class T>
 class [[nodiscard]] Result {
  public:
-  Result(T value) : state_(std::in_place_index<0>, std::move(value)) {}      // NOLINT: by design
-  Result(Error error) : state_(std::in_place_index<1>, std::move(error)) {}  // NOLINT: by design
+  Result(T value) : value_(std::move(value)), is_ok_(true) {}                // NOLINT: by design
+  Result(const Error& error) { result_detail::copy_error(&error_, error); }  // NOLINT: by design
+  Result(Error&& error) { result_detail::move_error(&error_, error); }       // NOLINT: by design
 
-  bool ok() const { return state_.index() == 0; }
-  explicit operator bool() const { return ok(); }
+  Result(const Result& other) requires std::is_copy_constructible_v<T> : is_ok_(other.is_ok_) {
+    if (is_ok_)
+      ::new (storage()) T(other.value_);
+    else
+      result_detail::copy_error(&error_, other.error_);
+  }
+  Result(Result&& other) noexcept(std::is_nothrow_move_constructible_v<T>) { take(other); }
+  ~Result() { destroy(); }
 
-  T& value() & { return (FENCEPOST_CHECK(ok()), *std::get_if<0>(&state_)); }
-  const T& value() const& { return (FENCEPOST_CHECK(ok()), *std::get_if<0>(&state_)); }
-  T&& value() && { return (FENCEPOST_CHECK(ok()), std::move(*std::get_if<0>(&state_))); }
+  Result& operator=(const Result& other) requires std::is_copy_constructible_v<T> {
+    if (this != &other) *this = Result(other);
+    return *this;
+  }
+  // If moving a T throws, the program ends: this would hold neither a value nor an error.
+  Result& operator=(Result&& other) noexcept {
+    if (is_ok_ && other.is_ok_) {
+      value_ = std::move(other.value_);
+    } else if (this != &other) {
+      destroy();
+      take(other);
+    }
+    return *this;
+  }
+
+  bool ok() const { return is_ok_; }
+  explicit operator bool() const { return is_ok_; }
+
+  T& value() & { return (FENCEPOST_CHECK(is_ok_), value_); }
+  const T& value() const& { return (FENCEPOST_CHECK(is_ok_), value_); }
+  T&& value() && { return (FENCEPOST_CHECK(is_ok_), std::move(value_)); }
   T& operator*() & { return value(); }
   const T& operator*() const& { return value(); }
   T&& operator*() && { return std::move(*this).value(); }
   T* operator->() { return &value(); }
   const T* operator->() const { return &value(); }
 
-  const Error& error() const { return (FENCEPOST_CHECK(!ok()), *std::get_if<1>(&state_)); }
+  const Error& error() const { return (FENCEPOST_CHECK(!is_ok_), error_); }
 
  private:
-  std::variant<T, Error> state_;
+  void* storage() { return &error_; }  // both members have this address
+  void take(Result& other) {
+    is_ok_ = other.is_ok_;
+    if (is_ok_)
+      ::new (storage()) T(std::move(other.value_));
+    else
+      result_detail::move_error(&error_, other.error_);
+  }
+  void destroy() {
+    if (is_ok_)
+      value_.~T();
+    else
+      result_detail::destroy_error(error_);
+  }
+
+  union {
+    T value_;
+    Error error_;
+  };
+  bool is_ok_ = false;
 };
 
 template <>
 class [[nodiscard]] Result<void> {
  public:
-  Result() = default;
-  Result(Error error) : error_(std::move(error)) {}  // NOLINT: by design
+  Result() : state_(std::monostate()) {}
+  Result(const Error& error) : state_(error) {}        // NOLINT: by design
+  Result(Error&& error) : state_(std::move(error)) {}  // NOLINT: by design
 
-  bool ok() const { return !error_.has_value(); }
+  bool ok() const { return state_.ok(); }
   explicit operator bool() const { return ok(); }
   void value() const { FENCEPOST_CHECK(ok()); }
-  const Error& error() const { return (FENCEPOST_CHECK(error_.has_value()), *error_); }
+  const Error& error() const { return state_.error(); }
 
  private:
-  std::optional<Error> error_;
+  Result<std::monostate> state_;
 };
 
 }  // namespace fencepost

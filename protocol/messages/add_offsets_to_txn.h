@@ -25,9 +25,9 @@ struct AddOffsetsToTxnRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const AddOffsetsToTxnRequest&) const = default;
-  template <class T = AddOffsetsToTxnRequest>
+  template <class T = AddOffsetsToTxnRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("transactionalId", &T::transactional_id, since(0)),
         field("producerId", &T::producer_id, since(0)),
         field("producerEpoch", &T::producer_epoch, since(0)),
@@ -45,9 +45,9 @@ struct AddOffsetsToTxnResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const AddOffsetsToTxnResponse&) const = default;
-  template <class T = AddOffsetsToTxnResponse>
+  template <class T = AddOffsetsToTxnResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("errorCode", &T::error_code, since(0)),
     };

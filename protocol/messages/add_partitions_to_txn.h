@@ -29,9 +29,9 @@ struct AddPartitionsToTxnRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const AddPartitionsToTxnTopic&) const = default;
-    template <class T = AddPartitionsToTxnTopic>
+    template <class T = AddPartitionsToTxnTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -49,9 +49,9 @@ struct AddPartitionsToTxnRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const AddPartitionsToTxnTransaction&) const = default;
-    template <class T = AddPartitionsToTxnTransaction>
+    template <class T = AddPartitionsToTxnTransaction, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("transactionalId", &T::transactional_id, since(4)),
           field("producerId", &T::producer_id, since(4)),
           field("producerEpoch", &T::producer_epoch, since(4)),
@@ -69,9 +69,9 @@ struct AddPartitionsToTxnRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const AddPartitionsToTxnRequest&) const = default;
-  template <class T = AddPartitionsToTxnRequest>
+  template <class T = AddPartitionsToTxnRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("transactions", &T::transactions, since(4)),
         field("v3AndBelowTransactionalId", &T::v3_and_below_transactional_id, between(0, 3)),
         field("v3AndBelowProducerId", &T::v3_and_below_producer_id, between(0, 3)),
@@ -93,9 +93,10 @@ struct AddPartitionsToTxnResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const AddPartitionsToTxnPartitionResult&) const = default;
-    template <class T = AddPartitionsToTxnPartitionResult>
+    template <class T = AddPartitionsToTxnPartitionResult,
+              template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partitionIndex", &T::partition_index, since(0)),
           field("partitionErrorCode", &T::partition_error_code, since(0)),
       };
@@ -110,9 +111,9 @@ struct AddPartitionsToTxnResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const AddPartitionsToTxnTopicResult&) const = default;
-    template <class T = AddPartitionsToTxnTopicResult>
+    template <class T = AddPartitionsToTxnTopicResult, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("resultsByPartition", &T::results_by_partition, since(0)),
       };
@@ -127,9 +128,9 @@ struct AddPartitionsToTxnResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const AddPartitionsToTxnResult&) const = default;
-    template <class T = AddPartitionsToTxnResult>
+    template <class T = AddPartitionsToTxnResult, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("transactionalId", &T::transactional_id, since(4)),
           field("topicResults", &T::topic_results, since(4)),
       };
@@ -143,9 +144,9 @@ struct AddPartitionsToTxnResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const AddPartitionsToTxnResponse&) const = default;
-  template <class T = AddPartitionsToTxnResponse>
+  template <class T = AddPartitionsToTxnResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("errorCode", &T::error_code, since(4)).ignorable(),
         field("resultsByTransaction", &T::results_by_transaction, since(4)),

@@ -32,9 +32,9 @@ struct AlterClientQuotasRequest {
       UnknownTaggedFields unknown_tagged_fields;
 
       bool operator==(const EntityData&) const = default;
-      template <class T = EntityData>
+      template <class T = EntityData, template <class...> class List = std::tuple>
       static constexpr auto fields() {
-        return std::tuple{
+        return List{
             field("entityType", &T::entity_type, since(0)),
             field("entityName", &T::entity_name, since(0)).nullable(since(0)),
         };
@@ -50,9 +50,9 @@ struct AlterClientQuotasRequest {
       UnknownTaggedFields unknown_tagged_fields;
 
       bool operator==(const OpData&) const = default;
-      template <class T = OpData>
+      template <class T = OpData, template <class...> class List = std::tuple>
       static constexpr auto fields() {
-        return std::tuple{
+        return List{
             field("key", &T::key, since(0)),
             field("value", &T::value, since(0)),
             field("remove", &T::remove, since(0)),
@@ -65,9 +65,9 @@ struct AlterClientQuotasRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const EntryData&) const = default;
-    template <class T = EntryData>
+    template <class T = EntryData, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("entity", &T::entity, since(0)),
           field("ops", &T::ops, since(0)),
       };
@@ -79,9 +79,9 @@ struct AlterClientQuotasRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const AlterClientQuotasRequest&) const = default;
-  template <class T = AlterClientQuotasRequest>
+  template <class T = AlterClientQuotasRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("entries", &T::entries, since(0)),
         field("validateOnly", &T::validate_only, since(0)),
     };
@@ -103,9 +103,9 @@ struct AlterClientQuotasResponse {
       UnknownTaggedFields unknown_tagged_fields;
 
       bool operator==(const EntityData&) const = default;
-      template <class T = EntityData>
+      template <class T = EntityData, template <class...> class List = std::tuple>
       static constexpr auto fields() {
-        return std::tuple{
+        return List{
             field("entityType", &T::entity_type, since(0)),
             field("entityName", &T::entity_name, since(0)).nullable(since(0)),
         };
@@ -118,9 +118,9 @@ struct AlterClientQuotasResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const EntryData&) const = default;
-    template <class T = EntryData>
+    template <class T = EntryData, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("errorCode", &T::error_code, since(0)),
           field("errorMessage", &T::error_message, since(0)).nullable(since(0)),
           field("entity", &T::entity, since(0)),
@@ -133,9 +133,9 @@ struct AlterClientQuotasResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const AlterClientQuotasResponse&) const = default;
-  template <class T = AlterClientQuotasResponse>
+  template <class T = AlterClientQuotasResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("entries", &T::entries, since(0)),
     };

@@ -28,9 +28,9 @@ struct AlterConfigsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const AlterableConfig&) const = default;
-    template <class T = AlterableConfig>
+    template <class T = AlterableConfig, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("value", &T::value, since(0)).nullable(since(0)),
       };
@@ -46,9 +46,9 @@ struct AlterConfigsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const AlterConfigsResource&) const = default;
-    template <class T = AlterConfigsResource>
+    template <class T = AlterConfigsResource, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("resourceType", &T::resource_type, since(0)),
           field("resourceName", &T::resource_name, since(0)),
           field("configs", &T::configs, since(0)),
@@ -61,9 +61,9 @@ struct AlterConfigsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const AlterConfigsRequest&) const = default;
-  template <class T = AlterConfigsRequest>
+  template <class T = AlterConfigsRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("resources", &T::resources, since(0)),
         field("validateOnly", &T::validate_only, since(0)),
     };
@@ -84,9 +84,9 @@ struct AlterConfigsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const AlterConfigsResourceResponse&) const = default;
-    template <class T = AlterConfigsResourceResponse>
+    template <class T = AlterConfigsResourceResponse, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("errorCode", &T::error_code, since(0)),
           field("errorMessage", &T::error_message, since(0)).nullable(since(0)),
           field("resourceType", &T::resource_type, since(0)),
@@ -100,9 +100,9 @@ struct AlterConfigsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const AlterConfigsResponse&) const = default;
-  template <class T = AlterConfigsResponse>
+  template <class T = AlterConfigsResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("responses", &T::responses, since(0)),
     };

@@ -32,9 +32,9 @@ struct AlterPartitionReassignmentsRequest {
       UnknownTaggedFields unknown_tagged_fields;
 
       bool operator==(const ReassignablePartition&) const = default;
-      template <class T = ReassignablePartition>
+      template <class T = ReassignablePartition, template <class...> class List = std::tuple>
       static constexpr auto fields() {
-        return std::tuple{
+        return List{
             field("partitionIndex", &T::partition_index, since(0)),
             field("replicas", &T::replicas, since(0)).nullable(since(0)),
         };
@@ -46,9 +46,9 @@ struct AlterPartitionReassignmentsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ReassignableTopic&) const = default;
-    template <class T = ReassignableTopic>
+    template <class T = ReassignableTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -61,9 +61,10 @@ struct AlterPartitionReassignmentsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const AlterPartitionReassignmentsRequest&) const = default;
-  template <class T = AlterPartitionReassignmentsRequest>
+  template <class T = AlterPartitionReassignmentsRequest,
+            template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("timeoutMs", &T::timeout_ms, since(0)),
         field("allowReplicationFactorChange", &T::allow_replication_factor_change, since(1)),
         field("topics", &T::topics, since(0)),
@@ -87,9 +88,10 @@ struct AlterPartitionReassignmentsResponse {
       UnknownTaggedFields unknown_tagged_fields;
 
       bool operator==(const ReassignablePartitionResponse&) const = default;
-      template <class T = ReassignablePartitionResponse>
+      template <class T = ReassignablePartitionResponse,
+                template <class...> class List = std::tuple>
       static constexpr auto fields() {
-        return std::tuple{
+        return List{
             field("partitionIndex", &T::partition_index, since(0)),
             field("errorCode", &T::error_code, since(0)),
             field("errorMessage", &T::error_message, since(0)).nullable(since(0)),
@@ -102,9 +104,9 @@ struct AlterPartitionReassignmentsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ReassignableTopicResponse&) const = default;
-    template <class T = ReassignableTopicResponse>
+    template <class T = ReassignableTopicResponse, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -119,9 +121,10 @@ struct AlterPartitionReassignmentsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const AlterPartitionReassignmentsResponse&) const = default;
-  template <class T = AlterPartitionReassignmentsResponse>
+  template <class T = AlterPartitionReassignmentsResponse,
+            template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("allowReplicationFactorChange", &T::allow_replication_factor_change, since(1))
             .ignorable(),

@@ -31,9 +31,9 @@ struct AlterReplicaLogDirsRequest {
       UnknownTaggedFields unknown_tagged_fields;
 
       bool operator==(const AlterReplicaLogDirTopic&) const = default;
-      template <class T = AlterReplicaLogDirTopic>
+      template <class T = AlterReplicaLogDirTopic, template <class...> class List = std::tuple>
       static constexpr auto fields() {
-        return std::tuple{
+        return List{
             field("name", &T::name, since(0)),
             field("partitions", &T::partitions, since(0)),
         };
@@ -45,9 +45,9 @@ struct AlterReplicaLogDirsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const AlterReplicaLogDir&) const = default;
-    template <class T = AlterReplicaLogDir>
+    template <class T = AlterReplicaLogDir, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("path", &T::path, since(0)),
           field("topics", &T::topics, since(0)),
       };
@@ -58,9 +58,9 @@ struct AlterReplicaLogDirsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const AlterReplicaLogDirsRequest&) const = default;
-  template <class T = AlterReplicaLogDirsRequest>
+  template <class T = AlterReplicaLogDirsRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("dirs", &T::dirs, since(0)),
     };
   }
@@ -81,9 +81,10 @@ struct AlterReplicaLogDirsResponse {
       UnknownTaggedFields unknown_tagged_fields;
 
       bool operator==(const AlterReplicaLogDirPartitionResult&) const = default;
-      template <class T = AlterReplicaLogDirPartitionResult>
+      template <class T = AlterReplicaLogDirPartitionResult,
+                template <class...> class List = std::tuple>
       static constexpr auto fields() {
-        return std::tuple{
+        return List{
             field("partitionIndex", &T::partition_index, since(0)),
             field("errorCode", &T::error_code, since(0)),
         };
@@ -95,9 +96,9 @@ struct AlterReplicaLogDirsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const AlterReplicaLogDirTopicResult&) const = default;
-    template <class T = AlterReplicaLogDirTopicResult>
+    template <class T = AlterReplicaLogDirTopicResult, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topicName", &T::topic_name, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -109,9 +110,9 @@ struct AlterReplicaLogDirsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const AlterReplicaLogDirsResponse&) const = default;
-  template <class T = AlterReplicaLogDirsResponse>
+  template <class T = AlterReplicaLogDirsResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("results", &T::results, since(0)),
     };

@@ -30,9 +30,9 @@ struct AlterUserScramCredentialsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ScramCredentialDeletion&) const = default;
-    template <class T = ScramCredentialDeletion>
+    template <class T = ScramCredentialDeletion, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("mechanism", &T::mechanism, since(0)),
       };
@@ -50,9 +50,9 @@ struct AlterUserScramCredentialsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ScramCredentialUpsertion&) const = default;
-    template <class T = ScramCredentialUpsertion>
+    template <class T = ScramCredentialUpsertion, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("mechanism", &T::mechanism, since(0)),
           field("iterations", &T::iterations, since(0)),
@@ -67,9 +67,9 @@ struct AlterUserScramCredentialsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const AlterUserScramCredentialsRequest&) const = default;
-  template <class T = AlterUserScramCredentialsRequest>
+  template <class T = AlterUserScramCredentialsRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("deletions", &T::deletions, since(0)),
         field("upsertions", &T::upsertions, since(0)),
     };
@@ -89,9 +89,10 @@ struct AlterUserScramCredentialsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const AlterUserScramCredentialsResult&) const = default;
-    template <class T = AlterUserScramCredentialsResult>
+    template <class T = AlterUserScramCredentialsResult,
+              template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("user", &T::user, since(0)),
           field("errorCode", &T::error_code, since(0)),
           field("errorMessage", &T::error_message, since(0)).nullable(since(0)),
@@ -104,9 +105,10 @@ struct AlterUserScramCredentialsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const AlterUserScramCredentialsResponse&) const = default;
-  template <class T = AlterUserScramCredentialsResponse>
+  template <class T = AlterUserScramCredentialsResponse,
+            template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("results", &T::results, since(0)),
     };

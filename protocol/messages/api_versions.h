@@ -28,9 +28,9 @@ struct ApiVersionsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ApiVersionsRequest&) const = default;
-  template <class T = ApiVersionsRequest>
+  template <class T = ApiVersionsRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("clientSoftwareName", &T::client_software_name, since(3)).ignorable(),
         field("clientSoftwareVersion", &T::client_software_version, since(3)).ignorable(),
         field("clusterId", &T::cluster_id, since(5)).nullable(since(5)).ignorable(),
@@ -52,9 +52,9 @@ struct ApiVersionsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ApiVersion&) const = default;
-    template <class T = ApiVersion>
+    template <class T = ApiVersion, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("apiKey", &T::api_key, since(0)),
           field("minVersion", &T::min_version, since(0)),
           field("maxVersion", &T::max_version, since(0)),
@@ -71,9 +71,9 @@ struct ApiVersionsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const SupportedFeatureKey&) const = default;
-    template <class T = SupportedFeatureKey>
+    template <class T = SupportedFeatureKey, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(3)),
           field("minVersion", &T::min_version, since(3)),
           field("maxVersion", &T::max_version, since(3)),
@@ -90,9 +90,9 @@ struct ApiVersionsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const FinalizedFeatureKey&) const = default;
-    template <class T = FinalizedFeatureKey>
+    template <class T = FinalizedFeatureKey, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(3)),
           field("maxVersionLevel", &T::max_version_level, since(3)),
           field("minVersionLevel", &T::min_version_level, since(3)),
@@ -110,9 +110,9 @@ struct ApiVersionsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ApiVersionsResponse&) const = default;
-  template <class T = ApiVersionsResponse>
+  template <class T = ApiVersionsResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("errorCode", &T::error_code, since(0)),
         field("apiKeys", &T::api_keys, since(0)),
         field("throttleTimeMs", &T::throttle_time_ms, since(1)).ignorable(),

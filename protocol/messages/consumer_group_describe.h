@@ -26,9 +26,9 @@ struct ConsumerGroupDescribeRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConsumerGroupDescribeRequest&) const = default;
-  template <class T = ConsumerGroupDescribeRequest>
+  template <class T = ConsumerGroupDescribeRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("groupIds", &T::group_ids, since(0)),
         field("includeAuthorizedOperations", &T::include_authorized_operations, since(0)),
     };
@@ -48,9 +48,9 @@ struct ConsumerGroupDescribeResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TopicPartitions&) const = default;
-    template <class T = TopicPartitions>
+    template <class T = TopicPartitions, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topicId", &T::topic_id, since(0)),
           field("topicName", &T::topic_name, since(0)),
           field("partitions", &T::partitions, since(0)),
@@ -65,9 +65,9 @@ struct ConsumerGroupDescribeResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const Assignment&) const = default;
-    template <class T = Assignment>
+    template <class T = Assignment, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topicPartitions", &T::topic_partitions, since(0)),
       };
     }
@@ -90,9 +90,9 @@ struct ConsumerGroupDescribeResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const Member&) const = default;
-    template <class T = Member>
+    template <class T = Member, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("memberId", &T::member_id, since(0)),
           field("instanceId", &T::instance_id, since(0)).nullable(since(0)),
           field("rackId", &T::rack_id, since(0)).nullable(since(0)),
@@ -123,9 +123,9 @@ struct ConsumerGroupDescribeResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DescribedGroup&) const = default;
-    template <class T = DescribedGroup>
+    template <class T = DescribedGroup, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("errorCode", &T::error_code, since(0)),
           field("errorMessage", &T::error_message, since(0)).nullable(since(0)),
           field("groupId", &T::group_id, since(0)),
@@ -144,9 +144,9 @@ struct ConsumerGroupDescribeResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConsumerGroupDescribeResponse&) const = default;
-  template <class T = ConsumerGroupDescribeResponse>
+  template <class T = ConsumerGroupDescribeResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("groups", &T::groups, since(0)),
     };

@@ -30,9 +30,9 @@ struct ConsumerGroupHeartbeatRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TopicPartitions&) const = default;
-    template <class T = TopicPartitions>
+    template <class T = TopicPartitions, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topicId", &T::topic_id, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -52,9 +52,9 @@ struct ConsumerGroupHeartbeatRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConsumerGroupHeartbeatRequest&) const = default;
-  template <class T = ConsumerGroupHeartbeatRequest>
+  template <class T = ConsumerGroupHeartbeatRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("groupId", &T::group_id, since(0)),
         field("memberId", &T::member_id, since(0)),
         field("memberEpoch", &T::member_epoch, since(0)),
@@ -81,9 +81,9 @@ struct ConsumerGroupHeartbeatResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TopicPartitions&) const = default;
-    template <class T = TopicPartitions>
+    template <class T = TopicPartitions, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topicId", &T::topic_id, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -97,9 +97,9 @@ struct ConsumerGroupHeartbeatResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const Assignment&) const = default;
-    template <class T = Assignment>
+    template <class T = Assignment, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topicPartitions", &T::topic_partitions, since(0)),
       };
     }
@@ -115,9 +115,9 @@ struct ConsumerGroupHeartbeatResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConsumerGroupHeartbeatResponse&) const = default;
-  template <class T = ConsumerGroupHeartbeatResponse>
+  template <class T = ConsumerGroupHeartbeatResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("errorCode", &T::error_code, since(0)),
         field("errorMessage", &T::error_message, since(0)).nullable(since(0)),

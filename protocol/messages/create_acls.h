@@ -33,9 +33,9 @@ struct CreateAclsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const AclCreation&) const = default;
-    template <class T = AclCreation>
+    template <class T = AclCreation, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("resourceType", &T::resource_type, since(0)),
           field("resourceName", &T::resource_name, since(0)),
           field("resourcePatternType", &T::resource_pattern_type, since(1)),
@@ -51,9 +51,9 @@ struct CreateAclsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const CreateAclsRequest&) const = default;
-  template <class T = CreateAclsRequest>
+  template <class T = CreateAclsRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("creations", &T::creations, since(0)),
     };
   }
@@ -71,9 +71,9 @@ struct CreateAclsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const AclCreationResult&) const = default;
-    template <class T = AclCreationResult>
+    template <class T = AclCreationResult, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("errorCode", &T::error_code, since(0)),
           field("errorMessage", &T::error_message, since(0)).nullable(since(0)),
       };
@@ -85,9 +85,9 @@ struct CreateAclsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const CreateAclsResponse&) const = default;
-  template <class T = CreateAclsResponse>
+  template <class T = CreateAclsResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("results", &T::results, since(0)),
     };

@@ -27,9 +27,9 @@ struct CreatePartitionsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const CreatePartitionsAssignment&) const = default;
-    template <class T = CreatePartitionsAssignment>
+    template <class T = CreatePartitionsAssignment, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("brokerIds", &T::broker_ids, since(0)),
       };
     }
@@ -45,9 +45,9 @@ struct CreatePartitionsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const CreatePartitionsTopic&) const = default;
-    template <class T = CreatePartitionsTopic>
+    template <class T = CreatePartitionsTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("count", &T::count, since(0)),
           field("assignments", &T::assignments, since(0)).nullable(since(0)),
@@ -61,9 +61,9 @@ struct CreatePartitionsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const CreatePartitionsRequest&) const = default;
-  template <class T = CreatePartitionsRequest>
+  template <class T = CreatePartitionsRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("topics", &T::topics, since(0)),
         field("timeoutMs", &T::timeout_ms, since(0)),
         field("validateOnly", &T::validate_only, since(0)),
@@ -84,9 +84,9 @@ struct CreatePartitionsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const CreatePartitionsTopicResult&) const = default;
-    template <class T = CreatePartitionsTopicResult>
+    template <class T = CreatePartitionsTopicResult, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("errorCode", &T::error_code, since(0)),
           field("errorMessage", &T::error_message, since(0)).nullable(since(0)),
@@ -99,9 +99,9 @@ struct CreatePartitionsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const CreatePartitionsResponse&) const = default;
-  template <class T = CreatePartitionsResponse>
+  template <class T = CreatePartitionsResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("results", &T::results, since(0)),
     };

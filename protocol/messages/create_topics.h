@@ -29,9 +29,9 @@ struct CreateTopicsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const CreatableReplicaAssignment&) const = default;
-    template <class T = CreatableReplicaAssignment>
+    template <class T = CreatableReplicaAssignment, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partitionIndex", &T::partition_index, since(0)),
           field("brokerIds", &T::broker_ids, since(0)),
       };
@@ -46,9 +46,9 @@ struct CreateTopicsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const CreatableTopicConfig&) const = default;
-    template <class T = CreatableTopicConfig>
+    template <class T = CreatableTopicConfig, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("value", &T::value, since(0)).nullable(since(0)),
       };
@@ -66,9 +66,9 @@ struct CreateTopicsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const CreatableTopic&) const = default;
-    template <class T = CreatableTopic>
+    template <class T = CreatableTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("numPartitions", &T::num_partitions, since(0)),
           field("replicationFactor", &T::replication_factor, since(0)),
@@ -84,9 +84,9 @@ struct CreateTopicsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const CreateTopicsRequest&) const = default;
-  template <class T = CreateTopicsRequest>
+  template <class T = CreateTopicsRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("topics", &T::topics, since(0)),
         field("timeoutMs", &T::timeout_ms, since(0)),
         field("validateOnly", &T::validate_only, since(1)),
@@ -109,9 +109,9 @@ struct CreateTopicsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const CreatableTopicConfigs&) const = default;
-    template <class T = CreatableTopicConfigs>
+    template <class T = CreatableTopicConfigs, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(5)),
           field("value", &T::value, since(5)).nullable(since(5)),
           field("readOnly", &T::read_only, since(5)),
@@ -136,9 +136,9 @@ struct CreateTopicsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const CreatableTopicResult&) const = default;
-    template <class T = CreatableTopicResult>
+    template <class T = CreatableTopicResult, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("topicId", &T::topic_id, since(7)).ignorable(),
           field("errorCode", &T::error_code, since(0)),
@@ -158,9 +158,9 @@ struct CreateTopicsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const CreateTopicsResponse&) const = default;
-  template <class T = CreateTopicsResponse>
+  template <class T = CreateTopicsResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(2)).ignorable(),
         field("topics", &T::topics, since(0)),
     };

@@ -33,9 +33,9 @@ struct DeleteAclsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DeleteAclsFilter&) const = default;
-    template <class T = DeleteAclsFilter>
+    template <class T = DeleteAclsFilter, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("resourceTypeFilter", &T::resource_type_filter, since(0)),
           field("resourceNameFilter", &T::resource_name_filter, since(0)).nullable(since(0)),
           field("patternTypeFilter", &T::pattern_type_filter, since(1)),
@@ -51,9 +51,9 @@ struct DeleteAclsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DeleteAclsRequest&) const = default;
-  template <class T = DeleteAclsRequest>
+  template <class T = DeleteAclsRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("filters", &T::filters, since(0)),
     };
   }
@@ -78,9 +78,9 @@ struct DeleteAclsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DeleteAclsMatchingAcl&) const = default;
-    template <class T = DeleteAclsMatchingAcl>
+    template <class T = DeleteAclsMatchingAcl, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("errorCode", &T::error_code, since(0)),
           field("errorMessage", &T::error_message, since(0)).nullable(since(0)),
           field("resourceType", &T::resource_type, since(0)),
@@ -103,9 +103,9 @@ struct DeleteAclsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DeleteAclsFilterResult&) const = default;
-    template <class T = DeleteAclsFilterResult>
+    template <class T = DeleteAclsFilterResult, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("errorCode", &T::error_code, since(0)),
           field("errorMessage", &T::error_message, since(0)).nullable(since(0)),
           field("matchingAcls", &T::matching_acls, since(0)),
@@ -118,9 +118,9 @@ struct DeleteAclsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DeleteAclsResponse&) const = default;
-  template <class T = DeleteAclsResponse>
+  template <class T = DeleteAclsResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("filterResults", &T::filter_results, since(0)),
     };

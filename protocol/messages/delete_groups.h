@@ -24,9 +24,9 @@ struct DeleteGroupsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DeleteGroupsRequest&) const = default;
-  template <class T = DeleteGroupsRequest>
+  template <class T = DeleteGroupsRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("groupsNames", &T::groups_names, since(0)),
     };
   }
@@ -45,9 +45,9 @@ struct DeleteGroupsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DeletableGroupResult&) const = default;
-    template <class T = DeletableGroupResult>
+    template <class T = DeletableGroupResult, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("groupId", &T::group_id, since(0)),
           field("errorCode", &T::error_code, since(0)),
           field("errorMessage", &T::error_message, since(3)).nullable(since(3)).ignorable(),
@@ -60,9 +60,9 @@ struct DeleteGroupsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DeleteGroupsResponse&) const = default;
-  template <class T = DeleteGroupsResponse>
+  template <class T = DeleteGroupsResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("results", &T::results, since(0)),
     };

@@ -28,9 +28,9 @@ struct DeleteRecordsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DeleteRecordsPartition&) const = default;
-    template <class T = DeleteRecordsPartition>
+    template <class T = DeleteRecordsPartition, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partitionIndex", &T::partition_index, since(0)),
           field("offset", &T::offset, since(0)),
       };
@@ -45,9 +45,9 @@ struct DeleteRecordsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DeleteRecordsTopic&) const = default;
-    template <class T = DeleteRecordsTopic>
+    template <class T = DeleteRecordsTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -59,9 +59,9 @@ struct DeleteRecordsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DeleteRecordsRequest&) const = default;
-  template <class T = DeleteRecordsRequest>
+  template <class T = DeleteRecordsRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("topics", &T::topics, since(0)),
         field("timeoutMs", &T::timeout_ms, since(0)),
     };
@@ -81,9 +81,9 @@ struct DeleteRecordsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DeleteRecordsPartitionResult&) const = default;
-    template <class T = DeleteRecordsPartitionResult>
+    template <class T = DeleteRecordsPartitionResult, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partitionIndex", &T::partition_index, since(0)),
           field("lowWatermark", &T::low_watermark, since(0)),
           field("errorCode", &T::error_code, since(0)),
@@ -99,9 +99,9 @@ struct DeleteRecordsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DeleteRecordsTopicResult&) const = default;
-    template <class T = DeleteRecordsTopicResult>
+    template <class T = DeleteRecordsTopicResult, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -113,9 +113,9 @@ struct DeleteRecordsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DeleteRecordsResponse&) const = default;
-  template <class T = DeleteRecordsResponse>
+  template <class T = DeleteRecordsResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("topics", &T::topics, since(0)),
     };

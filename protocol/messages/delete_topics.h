@@ -29,9 +29,9 @@ struct DeleteTopicsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DeleteTopicState&) const = default;
-    template <class T = DeleteTopicState>
+    template <class T = DeleteTopicState, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(6)).nullable(since(6)),
           field("topicId", &T::topic_id, since(6)),
       };
@@ -44,9 +44,9 @@ struct DeleteTopicsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DeleteTopicsRequest&) const = default;
-  template <class T = DeleteTopicsRequest>
+  template <class T = DeleteTopicsRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("topics", &T::topics, since(6)),
         field("topicNames", &T::topic_names, between(0, 5)).ignorable(),
         field("timeoutMs", &T::timeout_ms, since(0)),
@@ -68,9 +68,9 @@ struct DeleteTopicsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DeletableTopicResult&) const = default;
-    template <class T = DeletableTopicResult>
+    template <class T = DeletableTopicResult, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)).nullable(since(6)),
           field("topicId", &T::topic_id, since(6)).ignorable(),
           field("errorCode", &T::error_code, since(0)),
@@ -84,9 +84,9 @@ struct DeleteTopicsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DeleteTopicsResponse&) const = default;
-  template <class T = DeleteTopicsResponse>
+  template <class T = DeleteTopicsResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(1)).ignorable(),
         field("responses", &T::responses, since(0)),
     };

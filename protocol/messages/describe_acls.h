@@ -30,9 +30,9 @@ struct DescribeAclsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeAclsRequest&) const = default;
-  template <class T = DescribeAclsRequest>
+  template <class T = DescribeAclsRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("resourceTypeFilter", &T::resource_type_filter, since(0)),
         field("resourceNameFilter", &T::resource_name_filter, since(0)).nullable(since(0)),
         field("patternTypeFilter", &T::pattern_type_filter, since(1)),
@@ -58,9 +58,9 @@ struct DescribeAclsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const AclDescription&) const = default;
-    template <class T = AclDescription>
+    template <class T = AclDescription, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("principal", &T::principal, since(0)),
           field("host", &T::host, since(0)),
           field("operation", &T::operation, since(0)),
@@ -79,9 +79,9 @@ struct DescribeAclsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DescribeAclsResource&) const = default;
-    template <class T = DescribeAclsResource>
+    template <class T = DescribeAclsResource, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("resourceType", &T::resource_type, since(0)),
           field("resourceName", &T::resource_name, since(0)),
           field("patternType", &T::pattern_type, since(1)),
@@ -97,9 +97,9 @@ struct DescribeAclsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeAclsResponse&) const = default;
-  template <class T = DescribeAclsResponse>
+  template <class T = DescribeAclsResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("errorCode", &T::error_code, since(0)),
         field("errorMessage", &T::error_message, since(0)).nullable(since(0)),

@@ -30,9 +30,9 @@ struct DescribeClientQuotasRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ComponentData&) const = default;
-    template <class T = ComponentData>
+    template <class T = ComponentData, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("entityType", &T::entity_type, since(0)),
           field("matchType", &T::match_type, since(0)),
           field("match", &T::match, since(0)).nullable(since(0)),
@@ -45,9 +45,9 @@ struct DescribeClientQuotasRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeClientQuotasRequest&) const = default;
-  template <class T = DescribeClientQuotasRequest>
+  template <class T = DescribeClientQuotasRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("components", &T::components, since(0)),
         field("strict", &T::strict, since(0)),
     };
@@ -69,9 +69,9 @@ struct DescribeClientQuotasResponse {
       UnknownTaggedFields unknown_tagged_fields;
 
       bool operator==(const EntityData&) const = default;
-      template <class T = EntityData>
+      template <class T = EntityData, template <class...> class List = std::tuple>
       static constexpr auto fields() {
-        return std::tuple{
+        return List{
             field("entityType", &T::entity_type, since(0)),
             field("entityName", &T::entity_name, since(0)).nullable(since(0)),
         };
@@ -86,9 +86,9 @@ struct DescribeClientQuotasResponse {
       UnknownTaggedFields unknown_tagged_fields;
 
       bool operator==(const ValueData&) const = default;
-      template <class T = ValueData>
+      template <class T = ValueData, template <class...> class List = std::tuple>
       static constexpr auto fields() {
-        return std::tuple{
+        return List{
             field("key", &T::key, since(0)),
             field("value", &T::value, since(0)),
         };
@@ -100,9 +100,9 @@ struct DescribeClientQuotasResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const EntryData&) const = default;
-    template <class T = EntryData>
+    template <class T = EntryData, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("entity", &T::entity, since(0)),
           field("values", &T::values, since(0)),
       };
@@ -116,9 +116,9 @@ struct DescribeClientQuotasResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeClientQuotasResponse&) const = default;
-  template <class T = DescribeClientQuotasResponse>
+  template <class T = DescribeClientQuotasResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("errorCode", &T::error_code, since(0)),
         field("errorMessage", &T::error_message, since(0)).nullable(since(0)),

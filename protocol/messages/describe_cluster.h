@@ -26,9 +26,9 @@ struct DescribeClusterRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeClusterRequest&) const = default;
-  template <class T = DescribeClusterRequest>
+  template <class T = DescribeClusterRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("includeClusterAuthorizedOperations", &T::include_cluster_authorized_operations,
               since(0)),
         field("endpointType", &T::endpoint_type, since(1)),
@@ -52,9 +52,9 @@ struct DescribeClusterResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DescribeClusterBroker&) const = default;
-    template <class T = DescribeClusterBroker>
+    template <class T = DescribeClusterBroker, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("brokerId", &T::broker_id, since(0)),
           field("host", &T::host, since(0)),
           field("port", &T::port, since(0)),
@@ -75,9 +75,9 @@ struct DescribeClusterResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeClusterResponse&) const = default;
-  template <class T = DescribeClusterResponse>
+  template <class T = DescribeClusterResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("errorCode", &T::error_code, since(0)),
         field("errorMessage", &T::error_message, since(0)).nullable(since(0)),

@@ -29,9 +29,9 @@ struct DescribeConfigsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DescribeConfigsResource&) const = default;
-    template <class T = DescribeConfigsResource>
+    template <class T = DescribeConfigsResource, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("resourceType", &T::resource_type, since(0)),
           field("resourceName", &T::resource_name, since(0)),
           field("configurationKeys", &T::configuration_keys, since(0)).nullable(since(0)),
@@ -45,9 +45,9 @@ struct DescribeConfigsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeConfigsRequest&) const = default;
-  template <class T = DescribeConfigsRequest>
+  template <class T = DescribeConfigsRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("resources", &T::resources, since(0)),
         field("includeSynonyms", &T::include_synonyms, since(1)),
         field("includeDocumentation", &T::include_documentation, since(3)),
@@ -68,9 +68,9 @@ struct DescribeConfigsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DescribeConfigsSynonym&) const = default;
-    template <class T = DescribeConfigsSynonym>
+    template <class T = DescribeConfigsSynonym, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(1)),
           field("value", &T::value, since(1)).nullable(since(0)),
           field("source", &T::source, since(1)),
@@ -92,9 +92,9 @@ struct DescribeConfigsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DescribeConfigsResourceResult&) const = default;
-    template <class T = DescribeConfigsResourceResult>
+    template <class T = DescribeConfigsResourceResult, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("value", &T::value, since(0)).nullable(since(0)),
           field("readOnly", &T::read_only, since(0)),
@@ -118,9 +118,9 @@ struct DescribeConfigsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DescribeConfigsResult&) const = default;
-    template <class T = DescribeConfigsResult>
+    template <class T = DescribeConfigsResult, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("errorCode", &T::error_code, since(0)),
           field("errorMessage", &T::error_message, since(0)).nullable(since(0)),
           field("resourceType", &T::resource_type, since(0)),
@@ -135,9 +135,9 @@ struct DescribeConfigsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeConfigsResponse&) const = default;
-  template <class T = DescribeConfigsResponse>
+  template <class T = DescribeConfigsResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("results", &T::results, since(0)),
     };

@@ -26,9 +26,9 @@ struct DescribeGroupsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeGroupsRequest&) const = default;
-  template <class T = DescribeGroupsRequest>
+  template <class T = DescribeGroupsRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("groups", &T::groups, since(0)),
         field("includeAuthorizedOperations", &T::include_authorized_operations, since(3)),
     };
@@ -51,9 +51,9 @@ struct DescribeGroupsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DescribedGroupMember&) const = default;
-    template <class T = DescribedGroupMember>
+    template <class T = DescribedGroupMember, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("memberId", &T::member_id, since(0)),
           field("groupInstanceId", &T::group_instance_id, since(4)).nullable(since(4)).ignorable(),
           field("clientId", &T::client_id, since(0)),
@@ -78,9 +78,9 @@ struct DescribeGroupsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DescribedGroup&) const = default;
-    template <class T = DescribedGroup>
+    template <class T = DescribedGroup, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("errorCode", &T::error_code, since(0)),
           field("errorMessage", &T::error_message, since(6)).nullable(since(6)),
           field("groupId", &T::group_id, since(0)),
@@ -98,9 +98,9 @@ struct DescribeGroupsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeGroupsResponse&) const = default;
-  template <class T = DescribeGroupsResponse>
+  template <class T = DescribeGroupsResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(1)).ignorable(),
         field("groups", &T::groups, since(0)),
     };

@@ -29,9 +29,9 @@ struct DescribeLogDirsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DescribableLogDirTopic&) const = default;
-    template <class T = DescribableLogDirTopic>
+    template <class T = DescribableLogDirTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topic", &T::topic, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -43,9 +43,9 @@ struct DescribeLogDirsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeLogDirsRequest&) const = default;
-  template <class T = DescribeLogDirsRequest>
+  template <class T = DescribeLogDirsRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("topics", &T::topics, since(0)).nullable(since(0)),
     };
   }
@@ -71,9 +71,9 @@ struct DescribeLogDirsResponse {
         UnknownTaggedFields unknown_tagged_fields;
 
         bool operator==(const DescribeLogDirsPartition&) const = default;
-        template <class T = DescribeLogDirsPartition>
+        template <class T = DescribeLogDirsPartition, template <class...> class List = std::tuple>
         static constexpr auto fields() {
-          return std::tuple{
+          return List{
               field("partitionIndex", &T::partition_index, since(0)),
               field("partitionSize", &T::partition_size, since(0)),
               field("offsetLag", &T::offset_lag, since(0)),
@@ -87,9 +87,9 @@ struct DescribeLogDirsResponse {
       UnknownTaggedFields unknown_tagged_fields;
 
       bool operator==(const DescribeLogDirsTopic&) const = default;
-      template <class T = DescribeLogDirsTopic>
+      template <class T = DescribeLogDirsTopic, template <class...> class List = std::tuple>
       static constexpr auto fields() {
-        return std::tuple{
+        return List{
             field("name", &T::name, since(0)),
             field("partitions", &T::partitions, since(0)),
         };
@@ -105,9 +105,9 @@ struct DescribeLogDirsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DescribeLogDirsResult&) const = default;
-    template <class T = DescribeLogDirsResult>
+    template <class T = DescribeLogDirsResult, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("errorCode", &T::error_code, since(0)),
           field("logDir", &T::log_dir, since(0)),
           field("topics", &T::topics, since(0)),
@@ -124,9 +124,9 @@ struct DescribeLogDirsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeLogDirsResponse&) const = default;
-  template <class T = DescribeLogDirsResponse>
+  template <class T = DescribeLogDirsResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("errorCode", &T::error_code, since(3)).ignorable(),
         field("results", &T::results, since(0)),

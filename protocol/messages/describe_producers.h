@@ -29,9 +29,9 @@ struct DescribeProducersRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TopicRequest&) const = default;
-    template <class T = TopicRequest>
+    template <class T = TopicRequest, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("partitionIndexes", &T::partition_indexes, since(0)),
       };
@@ -42,9 +42,9 @@ struct DescribeProducersRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeProducersRequest&) const = default;
-  template <class T = DescribeProducersRequest>
+  template <class T = DescribeProducersRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("topics", &T::topics, since(0)),
     };
   }
@@ -66,9 +66,9 @@ struct DescribeProducersResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ProducerState&) const = default;
-    template <class T = ProducerState>
+    template <class T = ProducerState, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("producerId", &T::producer_id, since(0)),
           field("producerEpoch", &T::producer_epoch, since(0)),
           field("lastSequence", &T::last_sequence, since(0)),
@@ -89,9 +89,9 @@ struct DescribeProducersResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const PartitionResponse&) const = default;
-    template <class T = PartitionResponse>
+    template <class T = PartitionResponse, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partitionIndex", &T::partition_index, since(0)),
           field("errorCode", &T::error_code, since(0)),
           field("errorMessage", &T::error_message, since(0)).nullable(since(0)),
@@ -108,9 +108,9 @@ struct DescribeProducersResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TopicResponse&) const = default;
-    template <class T = TopicResponse>
+    template <class T = TopicResponse, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -122,9 +122,9 @@ struct DescribeProducersResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeProducersResponse&) const = default;
-  template <class T = DescribeProducersResponse>
+  template <class T = DescribeProducersResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("topics", &T::topics, since(0)),
     };

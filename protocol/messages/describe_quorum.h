@@ -31,9 +31,9 @@ struct DescribeQuorumRequest {
       UnknownTaggedFields unknown_tagged_fields;
 
       bool operator==(const PartitionData&) const = default;
-      template <class T = PartitionData>
+      template <class T = PartitionData, template <class...> class List = std::tuple>
       static constexpr auto fields() {
-        return std::tuple{
+        return List{
             field("partitionIndex", &T::partition_index, since(0)),
         };
       }
@@ -44,9 +44,9 @@ struct DescribeQuorumRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TopicData&) const = default;
-    template <class T = TopicData>
+    template <class T = TopicData, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topicName", &T::topic_name, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -57,9 +57,9 @@ struct DescribeQuorumRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeQuorumRequest&) const = default;
-  template <class T = DescribeQuorumRequest>
+  template <class T = DescribeQuorumRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("topics", &T::topics, since(0)),
     };
   }
@@ -86,9 +86,9 @@ struct DescribeQuorumResponse {
         UnknownTaggedFields unknown_tagged_fields;
 
         bool operator==(const ReplicaState&) const = default;
-        template <class T = ReplicaState>
+        template <class T = ReplicaState, template <class...> class List = std::tuple>
         static constexpr auto fields() {
-          return std::tuple{
+          return List{
               field("replicaId", &T::replica_id, since(0)),
               field("replicaDirectoryId", &T::replica_directory_id, since(2)),
               field("logEndOffset", &T::log_end_offset, since(0)),
@@ -109,9 +109,9 @@ struct DescribeQuorumResponse {
       UnknownTaggedFields unknown_tagged_fields;
 
       bool operator==(const PartitionData&) const = default;
-      template <class T = PartitionData>
+      template <class T = PartitionData, template <class...> class List = std::tuple>
       static constexpr auto fields() {
-        return std::tuple{
+        return List{
             field("partitionIndex", &T::partition_index, since(0)),
             field("errorCode", &T::error_code, since(0)),
             field("errorMessage", &T::error_message, since(2)).nullable(since(2)).ignorable(),
@@ -129,9 +129,9 @@ struct DescribeQuorumResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TopicData&) const = default;
-    template <class T = TopicData>
+    template <class T = TopicData, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topicName", &T::topic_name, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -150,9 +150,9 @@ struct DescribeQuorumResponse {
       UnknownTaggedFields unknown_tagged_fields;
 
       bool operator==(const Listener&) const = default;
-      template <class T = Listener>
+      template <class T = Listener, template <class...> class List = std::tuple>
       static constexpr auto fields() {
-        return std::tuple{
+        return List{
             field("name", &T::name, since(2)),
             field("host", &T::host, since(2)),
             field("port", &T::port, since(2)),
@@ -165,9 +165,9 @@ struct DescribeQuorumResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const Node&) const = default;
-    template <class T = Node>
+    template <class T = Node, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("nodeId", &T::node_id, since(2)),
           field("listeners", &T::listeners, since(2)),
       };
@@ -181,9 +181,9 @@ struct DescribeQuorumResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeQuorumResponse&) const = default;
-  template <class T = DescribeQuorumResponse>
+  template <class T = DescribeQuorumResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("errorCode", &T::error_code, since(0)),
         field("errorMessage", &T::error_message, since(2)).nullable(since(2)).ignorable(),
         field("topics", &T::topics, since(0)),

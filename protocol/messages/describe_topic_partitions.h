@@ -29,9 +29,9 @@ struct DescribeTopicPartitionsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TopicRequest&) const = default;
-    template <class T = TopicRequest>
+    template <class T = TopicRequest, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
       };
     }
@@ -45,9 +45,9 @@ struct DescribeTopicPartitionsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const Cursor&) const = default;
-    template <class T = Cursor>
+    template <class T = Cursor, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topicName", &T::topic_name, since(0)),
           field("partitionIndex", &T::partition_index, since(0)),
       };
@@ -60,9 +60,9 @@ struct DescribeTopicPartitionsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeTopicPartitionsRequest&) const = default;
-  template <class T = DescribeTopicPartitionsRequest>
+  template <class T = DescribeTopicPartitionsRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("topics", &T::topics, since(0)),
         field("responsePartitionLimit", &T::response_partition_limit, since(0)),
         field("cursor", &T::cursor, since(0)).nullable(since(0)),
@@ -89,9 +89,10 @@ struct DescribeTopicPartitionsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DescribeTopicPartitionsResponsePartition&) const = default;
-    template <class T = DescribeTopicPartitionsResponsePartition>
+    template <class T = DescribeTopicPartitionsResponsePartition,
+              template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("errorCode", &T::error_code, since(0)),
           field("partitionIndex", &T::partition_index, since(0)),
           field("leaderId", &T::leader_id, since(0)),
@@ -118,9 +119,10 @@ struct DescribeTopicPartitionsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DescribeTopicPartitionsResponseTopic&) const = default;
-    template <class T = DescribeTopicPartitionsResponseTopic>
+    template <class T = DescribeTopicPartitionsResponseTopic,
+              template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("errorCode", &T::error_code, since(0)),
           field("name", &T::name, since(0)).nullable(since(0)),
           field("topicId", &T::topic_id, since(0)).ignorable(),
@@ -139,9 +141,9 @@ struct DescribeTopicPartitionsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const Cursor&) const = default;
-    template <class T = Cursor>
+    template <class T = Cursor, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topicName", &T::topic_name, since(0)),
           field("partitionIndex", &T::partition_index, since(0)),
       };
@@ -154,9 +156,9 @@ struct DescribeTopicPartitionsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeTopicPartitionsResponse&) const = default;
-  template <class T = DescribeTopicPartitionsResponse>
+  template <class T = DescribeTopicPartitionsResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)).ignorable(),
         field("topics", &T::topics, since(0)),
         field("nextCursor", &T::next_cursor, since(0)).nullable(since(0)),

@@ -24,9 +24,9 @@ struct DescribeTransactionsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeTransactionsRequest&) const = default;
-  template <class T = DescribeTransactionsRequest>
+  template <class T = DescribeTransactionsRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("transactionalIds", &T::transactional_ids, since(0)),
     };
   }
@@ -44,9 +44,9 @@ struct DescribeTransactionsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TopicData&) const = default;
-    template <class T = TopicData>
+    template <class T = TopicData, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topic", &T::topic, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -67,9 +67,9 @@ struct DescribeTransactionsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TransactionState&) const = default;
-    template <class T = TransactionState>
+    template <class T = TransactionState, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("errorCode", &T::error_code, since(0)),
           field("transactionalId", &T::transactional_id, since(0)),
           field("transactionState", &T::transaction_state, since(0)),
@@ -87,9 +87,9 @@ struct DescribeTransactionsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeTransactionsResponse&) const = default;
-  template <class T = DescribeTransactionsResponse>
+  template <class T = DescribeTransactionsResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("transactionStates", &T::transaction_states, since(0)),
     };

@@ -27,9 +27,9 @@ struct DescribeUserScramCredentialsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const UserName&) const = default;
-    template <class T = UserName>
+    template <class T = UserName, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
       };
     }
@@ -39,9 +39,10 @@ struct DescribeUserScramCredentialsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeUserScramCredentialsRequest&) const = default;
-  template <class T = DescribeUserScramCredentialsRequest>
+  template <class T = DescribeUserScramCredentialsRequest,
+            template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("users", &T::users, since(0)).nullable(since(0)),
     };
   }
@@ -62,9 +63,9 @@ struct DescribeUserScramCredentialsResponse {
       UnknownTaggedFields unknown_tagged_fields;
 
       bool operator==(const CredentialInfo&) const = default;
-      template <class T = CredentialInfo>
+      template <class T = CredentialInfo, template <class...> class List = std::tuple>
       static constexpr auto fields() {
-        return std::tuple{
+        return List{
             field("mechanism", &T::mechanism, since(0)),
             field("iterations", &T::iterations, since(0)),
         };
@@ -78,9 +79,10 @@ struct DescribeUserScramCredentialsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const DescribeUserScramCredentialsResult&) const = default;
-    template <class T = DescribeUserScramCredentialsResult>
+    template <class T = DescribeUserScramCredentialsResult,
+              template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("user", &T::user, since(0)),
           field("errorCode", &T::error_code, since(0)),
           field("errorMessage", &T::error_message, since(0)).nullable(since(0)),
@@ -96,9 +98,10 @@ struct DescribeUserScramCredentialsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DescribeUserScramCredentialsResponse&) const = default;
-  template <class T = DescribeUserScramCredentialsResponse>
+  template <class T = DescribeUserScramCredentialsResponse,
+            template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("errorCode", &T::error_code, since(0)),
         field("errorMessage", &T::error_message, since(0)).nullable(since(0)),

@@ -28,9 +28,9 @@ struct ElectLeadersRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TopicPartitions&) const = default;
-    template <class T = TopicPartitions>
+    template <class T = TopicPartitions, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topic", &T::topic, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -44,9 +44,9 @@ struct ElectLeadersRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ElectLeadersRequest&) const = default;
-  template <class T = ElectLeadersRequest>
+  template <class T = ElectLeadersRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("electionType", &T::election_type, since(1)),
         field("topicPartitions", &T::topic_partitions, since(0)).nullable(since(0)),
         field("timeoutMs", &T::timeout_ms, since(0)),
@@ -67,9 +67,9 @@ struct ElectLeadersResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const PartitionResult&) const = default;
-    template <class T = PartitionResult>
+    template <class T = PartitionResult, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partitionId", &T::partition_id, since(0)),
           field("errorCode", &T::error_code, since(0)),
           field("errorMessage", &T::error_message, since(0)).nullable(since(0)),
@@ -85,9 +85,9 @@ struct ElectLeadersResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ReplicaElectionResult&) const = default;
-    template <class T = ReplicaElectionResult>
+    template <class T = ReplicaElectionResult, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topic", &T::topic, since(0)),
           field("partitionResult", &T::partition_result, since(0)),
       };
@@ -100,9 +100,9 @@ struct ElectLeadersResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ElectLeadersResponse&) const = default;
-  template <class T = ElectLeadersResponse>
+  template <class T = ElectLeadersResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("errorCode", &T::error_code, since(1)),
         field("replicaElectionResults", &T::replica_election_results, since(0)),

@@ -26,9 +26,9 @@ struct EndTxnRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const EndTxnRequest&) const = default;
-  template <class T = EndTxnRequest>
+  template <class T = EndTxnRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("transactionalId", &T::transactional_id, since(0)),
         field("producerId", &T::producer_id, since(0)),
         field("producerEpoch", &T::producer_epoch, since(0)),
@@ -48,9 +48,9 @@ struct EndTxnResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const EndTxnResponse&) const = default;
-  template <class T = EndTxnResponse>
+  template <class T = EndTxnResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("errorCode", &T::error_code, since(0)),
         field("producerId", &T::producer_id, since(5)).ignorable(),

@@ -30,9 +30,9 @@ struct FetchRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ReplicaState&) const = default;
-    template <class T = ReplicaState>
+    template <class T = ReplicaState, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("replicaId", &T::replica_id, since(15)),
           field("replicaEpoch", &T::replica_epoch, since(15)),
       };
@@ -53,9 +53,9 @@ struct FetchRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const FetchPartition&) const = default;
-    template <class T = FetchPartition>
+    template <class T = FetchPartition, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partition", &T::partition, since(0)),
           field("currentLeaderEpoch", &T::current_leader_epoch, since(9)).ignorable(),
           field("fetchOffset", &T::fetch_offset, since(0)),
@@ -79,9 +79,9 @@ struct FetchRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const FetchTopic&) const = default;
-    template <class T = FetchTopic>
+    template <class T = FetchTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topic", &T::topic, between(0, 12)).ignorable(),
           field("topicId", &T::topic_id, since(13)).ignorable(),
           field("partitions", &T::partitions, since(0)),
@@ -98,9 +98,9 @@ struct FetchRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ForgottenTopic&) const = default;
-    template <class T = ForgottenTopic>
+    template <class T = ForgottenTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topic", &T::topic, between(7, 12)).ignorable(),
           field("topicId", &T::topic_id, since(13)).ignorable(),
           field("partitions", &T::partitions, since(7)),
@@ -123,9 +123,9 @@ struct FetchRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const FetchRequest&) const = default;
-  template <class T = FetchRequest>
+  template <class T = FetchRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("clusterId", &T::cluster_id, since(12))
             .nullable(since(12))
             .tagged(0, since(12))
@@ -157,9 +157,9 @@ struct FetchResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const EpochEndOffset&) const = default;
-    template <class T = EpochEndOffset>
+    template <class T = EpochEndOffset, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("epoch", &T::epoch, since(12)),
           field("endOffset", &T::end_offset, since(12)),
       };
@@ -174,9 +174,9 @@ struct FetchResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const LeaderIdAndEpoch&) const = default;
-    template <class T = LeaderIdAndEpoch>
+    template <class T = LeaderIdAndEpoch, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("leaderId", &T::leader_id, since(12)),
           field("leaderEpoch", &T::leader_epoch, since(12)),
       };
@@ -191,9 +191,9 @@ struct FetchResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const SnapshotId&) const = default;
-    template <class T = SnapshotId>
+    template <class T = SnapshotId, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("endOffset", &T::end_offset, since(0)),
           field("epoch", &T::epoch, since(0)),
       };
@@ -208,9 +208,9 @@ struct FetchResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const AbortedTransaction&) const = default;
-    template <class T = AbortedTransaction>
+    template <class T = AbortedTransaction, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("producerId", &T::producer_id, since(4)),
           field("firstOffset", &T::first_offset, since(4)),
       };
@@ -235,9 +235,9 @@ struct FetchResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const PartitionData&) const = default;
-    template <class T = PartitionData>
+    template <class T = PartitionData, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partitionIndex", &T::partition_index, since(0)),
           field("errorCode", &T::error_code, since(0)),
           field("highWatermark", &T::high_watermark, since(0)),
@@ -264,9 +264,9 @@ struct FetchResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const FetchableTopicResponse&) const = default;
-    template <class T = FetchableTopicResponse>
+    template <class T = FetchableTopicResponse, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topic", &T::topic, between(0, 12)).ignorable(),
           field("topicId", &T::topic_id, since(13)).ignorable(),
           field("partitions", &T::partitions, since(0)),
@@ -284,9 +284,9 @@ struct FetchResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const NodeEndpoint&) const = default;
-    template <class T = NodeEndpoint>
+    template <class T = NodeEndpoint, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("nodeId", &T::node_id, since(16)),
           field("host", &T::host, since(16)),
           field("port", &T::port, since(16)),
@@ -303,9 +303,9 @@ struct FetchResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const FetchResponse&) const = default;
-  template <class T = FetchResponse>
+  template <class T = FetchResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(1)).ignorable(),
         field("errorCode", &T::error_code, since(7)).ignorable(),
         field("sessionId", &T::session_id, since(7)),

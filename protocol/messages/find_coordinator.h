@@ -27,9 +27,9 @@ struct FindCoordinatorRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const FindCoordinatorRequest&) const = default;
-  template <class T = FindCoordinatorRequest>
+  template <class T = FindCoordinatorRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("key", &T::key, between(0, 3)),
         field("keyType", &T::key_type, since(1)),
         field("coordinatorKeys", &T::coordinator_keys, since(4)),
@@ -53,9 +53,9 @@ struct FindCoordinatorResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const Coordinator&) const = default;
-    template <class T = Coordinator>
+    template <class T = Coordinator, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("key", &T::key, since(4)),
           field("nodeId", &T::node_id, since(4)),
           field("host", &T::host, since(4)),
@@ -76,9 +76,9 @@ struct FindCoordinatorResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const FindCoordinatorResponse&) const = default;
-  template <class T = FindCoordinatorResponse>
+  template <class T = FindCoordinatorResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(1)).ignorable(),
         field("errorCode", &T::error_code, between(0, 3)),
         field("errorMessage", &T::error_message, between(1, 3)).nullable(between(1, 3)).ignorable(),

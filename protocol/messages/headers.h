@@ -22,9 +22,9 @@ struct RequestHeader {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const RequestHeader&) const = default;
-  template <class T = RequestHeader>
+  template <class T = RequestHeader, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("requestApiKey", &T::request_api_key, since(0)),
         field("requestApiVersion", &T::request_api_version, since(0)),
         field("correlationId", &T::correlation_id, since(0)),
@@ -41,9 +41,9 @@ struct ResponseHeader {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ResponseHeader&) const = default;
-  template <class T = ResponseHeader>
+  template <class T = ResponseHeader, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("correlationId", &T::correlation_id, since(0)),
     };
   }

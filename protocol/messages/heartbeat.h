@@ -25,9 +25,9 @@ struct HeartbeatRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const HeartbeatRequest&) const = default;
-  template <class T = HeartbeatRequest>
+  template <class T = HeartbeatRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("groupId", &T::group_id, since(0)),
         field("generationId", &T::generation_id, since(0)),
         field("memberId", &T::member_id, since(0)),
@@ -45,9 +45,9 @@ struct HeartbeatResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const HeartbeatResponse&) const = default;
-  template <class T = HeartbeatResponse>
+  template <class T = HeartbeatResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(1)).ignorable(),
         field("errorCode", &T::error_code, since(0)),
     };

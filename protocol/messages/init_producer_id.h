@@ -29,9 +29,9 @@ struct InitProducerIdRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const InitProducerIdRequest&) const = default;
-  template <class T = InitProducerIdRequest>
+  template <class T = InitProducerIdRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("transactionalId", &T::transactional_id, since(0)).nullable(since(0)),
         field("transactionTimeoutMs", &T::transaction_timeout_ms, since(0)),
         field("producerId", &T::producer_id, since(3)),
@@ -55,9 +55,9 @@ struct InitProducerIdResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const InitProducerIdResponse&) const = default;
-  template <class T = InitProducerIdResponse>
+  template <class T = InitProducerIdResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)).ignorable(),
         field("errorCode", &T::error_code, since(0)),
         field("producerId", &T::producer_id, since(0)),

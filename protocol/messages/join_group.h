@@ -30,9 +30,9 @@ struct JoinGroupRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const JoinGroupRequestProtocol&) const = default;
-    template <class T = JoinGroupRequestProtocol>
+    template <class T = JoinGroupRequestProtocol, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("metadata", &T::metadata, since(0)),
       };
@@ -50,9 +50,9 @@ struct JoinGroupRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const JoinGroupRequest&) const = default;
-  template <class T = JoinGroupRequest>
+  template <class T = JoinGroupRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("groupId", &T::group_id, since(0)),
         field("sessionTimeoutMs", &T::session_timeout_ms, since(0)),
         field("rebalanceTimeoutMs", &T::rebalance_timeout_ms, since(1)).ignorable(),
@@ -78,9 +78,9 @@ struct JoinGroupResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const JoinGroupResponseMember&) const = default;
-    template <class T = JoinGroupResponseMember>
+    template <class T = JoinGroupResponseMember, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("memberId", &T::member_id, since(0)),
           field("groupInstanceId", &T::group_instance_id, since(5)).nullable(since(5)).ignorable(),
           field("metadata", &T::metadata, since(0)),
@@ -100,9 +100,9 @@ struct JoinGroupResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const JoinGroupResponse&) const = default;
-  template <class T = JoinGroupResponse>
+  template <class T = JoinGroupResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(2)).ignorable(),
         field("errorCode", &T::error_code, since(0)),
         field("generationId", &T::generation_id, since(0)),

@@ -30,9 +30,9 @@ struct LeaveGroupRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const MemberIdentity&) const = default;
-    template <class T = MemberIdentity>
+    template <class T = MemberIdentity, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("memberId", &T::member_id, since(3)),
           field("groupInstanceId", &T::group_instance_id, since(3)).nullable(since(3)),
           field("reason", &T::reason, since(5)).nullable(since(5)).ignorable(),
@@ -46,9 +46,9 @@ struct LeaveGroupRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const LeaveGroupRequest&) const = default;
-  template <class T = LeaveGroupRequest>
+  template <class T = LeaveGroupRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("groupId", &T::group_id, since(0)),
         field("memberId", &T::member_id, between(0, 2)),
         field("members", &T::members, since(3)),
@@ -69,9 +69,9 @@ struct LeaveGroupResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const MemberResponse&) const = default;
-    template <class T = MemberResponse>
+    template <class T = MemberResponse, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("memberId", &T::member_id, since(3)),
           field("groupInstanceId", &T::group_instance_id, since(3)).nullable(since(3)),
           field("errorCode", &T::error_code, since(3)),
@@ -85,9 +85,9 @@ struct LeaveGroupResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const LeaveGroupResponse&) const = default;
-  template <class T = LeaveGroupResponse>
+  template <class T = LeaveGroupResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(1)).ignorable(),
         field("errorCode", &T::error_code, since(0)),
         field("members", &T::members, since(3)),

@@ -24,9 +24,9 @@ struct ListConfigResourcesRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ListConfigResourcesRequest&) const = default;
-  template <class T = ListConfigResourcesRequest>
+  template <class T = ListConfigResourcesRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("resourceTypes", &T::resource_types, since(1)),
     };
   }
@@ -44,9 +44,9 @@ struct ListConfigResourcesResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ConfigResource&) const = default;
-    template <class T = ConfigResource>
+    template <class T = ConfigResource, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("resourceName", &T::resource_name, since(0)),
           field("resourceType", &T::resource_type, since(1)).ignorable(),
       };
@@ -59,9 +59,9 @@ struct ListConfigResourcesResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ListConfigResourcesResponse&) const = default;
-  template <class T = ListConfigResourcesResponse>
+  template <class T = ListConfigResourcesResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("errorCode", &T::error_code, since(0)),
         field("configResources", &T::config_resources, since(0)),

@@ -24,9 +24,9 @@ struct ListGroupsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ListGroupsRequest&) const = default;
-  template <class T = ListGroupsRequest>
+  template <class T = ListGroupsRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("statesFilter", &T::states_filter, since(4)),
         field("typesFilter", &T::types_filter, since(5)),
     };
@@ -47,9 +47,9 @@ struct ListGroupsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ListedGroup&) const = default;
-    template <class T = ListedGroup>
+    template <class T = ListedGroup, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("groupId", &T::group_id, since(0)),
           field("protocolType", &T::protocol_type, since(0)),
           field("groupState", &T::group_state, since(4)).ignorable(),
@@ -64,9 +64,9 @@ struct ListGroupsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ListGroupsResponse&) const = default;
-  template <class T = ListGroupsResponse>
+  template <class T = ListGroupsResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(1)).ignorable(),
         field("errorCode", &T::error_code, since(0)),
         field("groups", &T::groups, since(0)),

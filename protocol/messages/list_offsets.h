@@ -29,9 +29,9 @@ struct ListOffsetsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ListOffsetsPartition&) const = default;
-    template <class T = ListOffsetsPartition>
+    template <class T = ListOffsetsPartition, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partitionIndex", &T::partition_index, since(0)),
           field("currentLeaderEpoch", &T::current_leader_epoch, since(4)).ignorable(),
           field("timestamp", &T::timestamp, since(0)),
@@ -47,9 +47,9 @@ struct ListOffsetsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ListOffsetsTopic&) const = default;
-    template <class T = ListOffsetsTopic>
+    template <class T = ListOffsetsTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -63,9 +63,9 @@ struct ListOffsetsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ListOffsetsRequest&) const = default;
-  template <class T = ListOffsetsRequest>
+  template <class T = ListOffsetsRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("replicaId", &T::replica_id, since(0)),
         field("isolationLevel", &T::isolation_level, since(2)),
         field("topics", &T::topics, since(0)),
@@ -89,9 +89,9 @@ struct ListOffsetsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ListOffsetsPartitionResponse&) const = default;
-    template <class T = ListOffsetsPartitionResponse>
+    template <class T = ListOffsetsPartitionResponse, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partitionIndex", &T::partition_index, since(0)),
           field("errorCode", &T::error_code, since(0)),
           field("timestamp", &T::timestamp, since(1)),
@@ -109,9 +109,9 @@ struct ListOffsetsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ListOffsetsTopicResponse&) const = default;
-    template <class T = ListOffsetsTopicResponse>
+    template <class T = ListOffsetsTopicResponse, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -123,9 +123,9 @@ struct ListOffsetsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ListOffsetsResponse&) const = default;
-  template <class T = ListOffsetsResponse>
+  template <class T = ListOffsetsResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(2)).ignorable(),
         field("topics", &T::topics, since(0)),
     };

@@ -28,9 +28,10 @@ struct ListPartitionReassignmentsRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ListPartitionReassignmentsTopics&) const = default;
-    template <class T = ListPartitionReassignmentsTopics>
+    template <class T = ListPartitionReassignmentsTopics,
+              template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("partitionIndexes", &T::partition_indexes, since(0)),
       };
@@ -42,9 +43,10 @@ struct ListPartitionReassignmentsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ListPartitionReassignmentsRequest&) const = default;
-  template <class T = ListPartitionReassignmentsRequest>
+  template <class T = ListPartitionReassignmentsRequest,
+            template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("timeoutMs", &T::timeout_ms, since(0)),
         field("topics", &T::topics, since(0)).nullable(since(0)),
     };
@@ -68,9 +70,9 @@ struct ListPartitionReassignmentsResponse {
       UnknownTaggedFields unknown_tagged_fields;
 
       bool operator==(const OngoingPartitionReassignment&) const = default;
-      template <class T = OngoingPartitionReassignment>
+      template <class T = OngoingPartitionReassignment, template <class...> class List = std::tuple>
       static constexpr auto fields() {
-        return std::tuple{
+        return List{
             field("partitionIndex", &T::partition_index, since(0)),
             field("replicas", &T::replicas, since(0)),
             field("addingReplicas", &T::adding_replicas, since(0)),
@@ -84,9 +86,9 @@ struct ListPartitionReassignmentsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const OngoingTopicReassignment&) const = default;
-    template <class T = OngoingTopicReassignment>
+    template <class T = OngoingTopicReassignment, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -100,9 +102,10 @@ struct ListPartitionReassignmentsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ListPartitionReassignmentsResponse&) const = default;
-  template <class T = ListPartitionReassignmentsResponse>
+  template <class T = ListPartitionReassignmentsResponse,
+            template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("errorCode", &T::error_code, since(0)),
         field("errorMessage", &T::error_message, since(0)).nullable(since(0)),

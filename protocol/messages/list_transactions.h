@@ -28,9 +28,9 @@ struct ListTransactionsRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ListTransactionsRequest&) const = default;
-  template <class T = ListTransactionsRequest>
+  template <class T = ListTransactionsRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("stateFilters", &T::state_filters, since(0)),
         field("producerIdFilters", &T::producer_id_filters, since(0)),
         field("durationFilter", &T::duration_filter, since(1)),
@@ -52,9 +52,9 @@ struct ListTransactionsResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TransactionState&) const = default;
-    template <class T = TransactionState>
+    template <class T = TransactionState, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("transactionalId", &T::transactional_id, since(0)),
           field("producerId", &T::producer_id, since(0)),
           field("transactionState", &T::transaction_state, since(0)),
@@ -69,9 +69,9 @@ struct ListTransactionsResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ListTransactionsResponse&) const = default;
-  template <class T = ListTransactionsResponse>
+  template <class T = ListTransactionsResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("errorCode", &T::error_code, since(0)),
         field("unknownStateFilters", &T::unknown_state_filters, since(0)),

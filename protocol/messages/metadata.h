@@ -30,9 +30,9 @@ struct MetadataRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const MetadataRequestTopic&) const = default;
-    template <class T = MetadataRequestTopic>
+    template <class T = MetadataRequestTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topicId", &T::topic_id, since(10)).ignorable(),
           field("name", &T::name, since(0)).nullable(since(10)),
       };
@@ -47,9 +47,9 @@ struct MetadataRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const MetadataRequest&) const = default;
-  template <class T = MetadataRequest>
+  template <class T = MetadataRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("topics", &T::topics, since(0)).nullable(since(1)),
         field("allowAutoTopicCreation", &T::allow_auto_topic_creation, since(4)),
         field("includeClusterAuthorizedOperations", &T::include_cluster_authorized_operations,
@@ -74,9 +74,9 @@ struct MetadataResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const MetadataResponseBroker&) const = default;
-    template <class T = MetadataResponseBroker>
+    template <class T = MetadataResponseBroker, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("nodeId", &T::node_id, since(0)),
           field("host", &T::host, since(0)),
           field("port", &T::port, since(0)),
@@ -98,9 +98,9 @@ struct MetadataResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const MetadataResponsePartition&) const = default;
-    template <class T = MetadataResponsePartition>
+    template <class T = MetadataResponsePartition, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("errorCode", &T::error_code, since(0)),
           field("partitionIndex", &T::partition_index, since(0)),
           field("leaderId", &T::leader_id, since(0)),
@@ -124,9 +124,9 @@ struct MetadataResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const MetadataResponseTopic&) const = default;
-    template <class T = MetadataResponseTopic>
+    template <class T = MetadataResponseTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("errorCode", &T::error_code, since(0)),
           field("name", &T::name, since(0)).nullable(since(12)),
           field("topicId", &T::topic_id, since(10)).ignorable(),
@@ -147,9 +147,9 @@ struct MetadataResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const MetadataResponse&) const = default;
-  template <class T = MetadataResponse>
+  template <class T = MetadataResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(3)).ignorable(),
         field("brokers", &T::brokers, since(0)),
         field("clusterId", &T::cluster_id, since(2)).nullable(since(2)).ignorable(),

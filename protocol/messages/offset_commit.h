@@ -32,9 +32,9 @@ struct OffsetCommitRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const OffsetCommitRequestPartition&) const = default;
-    template <class T = OffsetCommitRequestPartition>
+    template <class T = OffsetCommitRequestPartition, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partitionIndex", &T::partition_index, since(0)),
           field("committedOffset", &T::committed_offset, since(0)),
           field("committedLeaderEpoch", &T::committed_leader_epoch, since(6)).ignorable(),
@@ -52,9 +52,9 @@ struct OffsetCommitRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const OffsetCommitRequestTopic&) const = default;
-    template <class T = OffsetCommitRequestTopic>
+    template <class T = OffsetCommitRequestTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, between(0, 9)).ignorable(),
           field("topicId", &T::topic_id, since(10)).ignorable(),
           field("partitions", &T::partitions, since(0)),
@@ -71,9 +71,9 @@ struct OffsetCommitRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const OffsetCommitRequest&) const = default;
-  template <class T = OffsetCommitRequest>
+  template <class T = OffsetCommitRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("groupId", &T::group_id, since(0)),
         field("generationIdOrMemberEpoch", &T::generation_id_or_member_epoch, since(1)).ignorable(),
         field("memberId", &T::member_id, since(1)).ignorable(),
@@ -96,9 +96,9 @@ struct OffsetCommitResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const OffsetCommitResponsePartition&) const = default;
-    template <class T = OffsetCommitResponsePartition>
+    template <class T = OffsetCommitResponsePartition, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partitionIndex", &T::partition_index, since(0)),
           field("errorCode", &T::error_code, since(0)),
       };
@@ -114,9 +114,9 @@ struct OffsetCommitResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const OffsetCommitResponseTopic&) const = default;
-    template <class T = OffsetCommitResponseTopic>
+    template <class T = OffsetCommitResponseTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, between(0, 9)).ignorable(),
           field("topicId", &T::topic_id, since(10)).ignorable(),
           field("partitions", &T::partitions, since(0)),
@@ -129,9 +129,9 @@ struct OffsetCommitResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const OffsetCommitResponse&) const = default;
-  template <class T = OffsetCommitResponse>
+  template <class T = OffsetCommitResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(3)).ignorable(),
         field("topics", &T::topics, since(0)),
     };

@@ -26,9 +26,9 @@ struct OffsetDeleteRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const OffsetDeleteRequestPartition&) const = default;
-    template <class T = OffsetDeleteRequestPartition>
+    template <class T = OffsetDeleteRequestPartition, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partitionIndex", &T::partition_index, since(0)),
       };
     }
@@ -42,9 +42,9 @@ struct OffsetDeleteRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const OffsetDeleteRequestTopic&) const = default;
-    template <class T = OffsetDeleteRequestTopic>
+    template <class T = OffsetDeleteRequestTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -56,9 +56,9 @@ struct OffsetDeleteRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const OffsetDeleteRequest&) const = default;
-  template <class T = OffsetDeleteRequest>
+  template <class T = OffsetDeleteRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("groupId", &T::group_id, since(0)),
         field("topics", &T::topics, since(0)),
     };
@@ -77,9 +77,9 @@ struct OffsetDeleteResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const OffsetDeleteResponsePartition&) const = default;
-    template <class T = OffsetDeleteResponsePartition>
+    template <class T = OffsetDeleteResponsePartition, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partitionIndex", &T::partition_index, since(0)),
           field("errorCode", &T::error_code, since(0)),
       };
@@ -94,9 +94,9 @@ struct OffsetDeleteResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const OffsetDeleteResponseTopic&) const = default;
-    template <class T = OffsetDeleteResponseTopic>
+    template <class T = OffsetDeleteResponseTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -109,9 +109,9 @@ struct OffsetDeleteResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const OffsetDeleteResponse&) const = default;
-  template <class T = OffsetDeleteResponse>
+  template <class T = OffsetDeleteResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("errorCode", &T::error_code, since(0)),
         field("throttleTimeMs", &T::throttle_time_ms, since(0)).ignorable(),
         field("topics", &T::topics, since(0)),

@@ -30,9 +30,9 @@ struct OffsetFetchRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const OffsetFetchRequestTopic&) const = default;
-    template <class T = OffsetFetchRequestTopic>
+    template <class T = OffsetFetchRequestTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, between(0, 7)),
           field("partitionIndexes", &T::partition_indexes, between(0, 7)),
       };
@@ -48,9 +48,9 @@ struct OffsetFetchRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const OffsetFetchRequestTopics&) const = default;
-    template <class T = OffsetFetchRequestTopics>
+    template <class T = OffsetFetchRequestTopics, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, between(8, 9)).ignorable(),
           field("topicId", &T::topic_id, since(10)).ignorable(),
           field("partitionIndexes", &T::partition_indexes, since(8)),
@@ -69,9 +69,9 @@ struct OffsetFetchRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const OffsetFetchRequestGroup&) const = default;
-    template <class T = OffsetFetchRequestGroup>
+    template <class T = OffsetFetchRequestGroup, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("groupId", &T::group_id, since(8)),
           field("memberId", &T::member_id, since(9)).nullable(since(9)).ignorable(),
           field("memberEpoch", &T::member_epoch, since(9)).ignorable(),
@@ -88,9 +88,9 @@ struct OffsetFetchRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const OffsetFetchRequest&) const = default;
-  template <class T = OffsetFetchRequest>
+  template <class T = OffsetFetchRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("groupId", &T::group_id, between(0, 7)),
         field("topics", &T::topics, between(0, 7)).nullable(between(2, 7)),
         field("groups", &T::groups, since(8)),
@@ -114,9 +114,9 @@ struct OffsetFetchResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const OffsetFetchResponsePartition&) const = default;
-    template <class T = OffsetFetchResponsePartition>
+    template <class T = OffsetFetchResponsePartition, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partitionIndex", &T::partition_index, between(0, 7)),
           field("committedOffset", &T::committed_offset, between(0, 7)),
           field("committedLeaderEpoch", &T::committed_leader_epoch, between(5, 7)).ignorable(),
@@ -134,9 +134,9 @@ struct OffsetFetchResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const OffsetFetchResponseTopic&) const = default;
-    template <class T = OffsetFetchResponseTopic>
+    template <class T = OffsetFetchResponseTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, between(0, 7)),
           field("partitions", &T::partitions, between(0, 7)),
       };
@@ -154,9 +154,9 @@ struct OffsetFetchResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const OffsetFetchResponsePartitions&) const = default;
-    template <class T = OffsetFetchResponsePartitions>
+    template <class T = OffsetFetchResponsePartitions, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partitionIndex", &T::partition_index, since(8)),
           field("committedOffset", &T::committed_offset, since(8)),
           field("committedLeaderEpoch", &T::committed_leader_epoch, since(8)).ignorable(),
@@ -175,9 +175,9 @@ struct OffsetFetchResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const OffsetFetchResponseTopics&) const = default;
-    template <class T = OffsetFetchResponseTopics>
+    template <class T = OffsetFetchResponseTopics, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, between(8, 9)).ignorable(),
           field("topicId", &T::topic_id, since(10)).ignorable(),
           field("partitions", &T::partitions, since(8)),
@@ -194,9 +194,9 @@ struct OffsetFetchResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const OffsetFetchResponseGroup&) const = default;
-    template <class T = OffsetFetchResponseGroup>
+    template <class T = OffsetFetchResponseGroup, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("groupId", &T::group_id, since(8)),
           field("topics", &T::topics, since(8)),
           field("errorCode", &T::error_code, since(8)),
@@ -211,9 +211,9 @@ struct OffsetFetchResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const OffsetFetchResponse&) const = default;
-  template <class T = OffsetFetchResponse>
+  template <class T = OffsetFetchResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(3)).ignorable(),
         field("topics", &T::topics, between(0, 7)),
         field("errorCode", &T::error_code, between(2, 7)).ignorable(),

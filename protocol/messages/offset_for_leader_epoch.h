@@ -29,9 +29,9 @@ struct OffsetForLeaderEpochRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const OffsetForLeaderPartition&) const = default;
-    template <class T = OffsetForLeaderPartition>
+    template <class T = OffsetForLeaderPartition, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partition", &T::partition, since(0)),
           field("currentLeaderEpoch", &T::current_leader_epoch, since(2)).ignorable(),
           field("leaderEpoch", &T::leader_epoch, since(0)),
@@ -47,9 +47,9 @@ struct OffsetForLeaderEpochRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const OffsetForLeaderTopic&) const = default;
-    template <class T = OffsetForLeaderTopic>
+    template <class T = OffsetForLeaderTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topic", &T::topic, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -61,9 +61,9 @@ struct OffsetForLeaderEpochRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const OffsetForLeaderEpochRequest&) const = default;
-  template <class T = OffsetForLeaderEpochRequest>
+  template <class T = OffsetForLeaderEpochRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("replicaId", &T::replica_id, since(3)).ignorable(),
         field("topics", &T::topics, since(0)),
     };
@@ -84,9 +84,9 @@ struct OffsetForLeaderEpochResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const EpochEndOffset&) const = default;
-    template <class T = EpochEndOffset>
+    template <class T = EpochEndOffset, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("errorCode", &T::error_code, since(0)),
           field("partition", &T::partition, since(0)),
           field("leaderEpoch", &T::leader_epoch, since(1)).ignorable(),
@@ -103,9 +103,9 @@ struct OffsetForLeaderEpochResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const OffsetForLeaderTopicResult&) const = default;
-    template <class T = OffsetForLeaderTopicResult>
+    template <class T = OffsetForLeaderTopicResult, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topic", &T::topic, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -117,9 +117,9 @@ struct OffsetForLeaderEpochResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const OffsetForLeaderEpochResponse&) const = default;
-  template <class T = OffsetForLeaderEpochResponse>
+  template <class T = OffsetForLeaderEpochResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(2)).ignorable(),
         field("topics", &T::topics, since(0)),
     };

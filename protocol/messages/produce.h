@@ -30,9 +30,9 @@ struct ProduceRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const PartitionProduceData&) const = default;
-    template <class T = PartitionProduceData>
+    template <class T = PartitionProduceData, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("index", &T::index, since(0)),
           field("records", &T::records, since(0)).nullable(since(0)),
       };
@@ -48,9 +48,9 @@ struct ProduceRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TopicProduceData&) const = default;
-    template <class T = TopicProduceData>
+    template <class T = TopicProduceData, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, between(0, 12)).ignorable(),
           field("topicId", &T::topic_id, since(13)).ignorable(),
           field("partitionData", &T::partition_data, since(0)),
@@ -65,9 +65,9 @@ struct ProduceRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ProduceRequest&) const = default;
-  template <class T = ProduceRequest>
+  template <class T = ProduceRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("transactionalId", &T::transactional_id, since(3)).nullable(since(3)),
         field("acks", &T::acks, since(0)),
         field("timeoutMs", &T::timeout_ms, since(0)),
@@ -88,9 +88,9 @@ struct ProduceResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const BatchIndexAndErrorMessage&) const = default;
-    template <class T = BatchIndexAndErrorMessage>
+    template <class T = BatchIndexAndErrorMessage, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("batchIndex", &T::batch_index, since(8)),
           field("batchIndexErrorMessage", &T::batch_index_error_message, since(8))
               .nullable(since(8)),
@@ -106,9 +106,9 @@ struct ProduceResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const LeaderIdAndEpoch&) const = default;
-    template <class T = LeaderIdAndEpoch>
+    template <class T = LeaderIdAndEpoch, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("leaderId", &T::leader_id, since(10)),
           field("leaderEpoch", &T::leader_epoch, since(10)),
       };
@@ -129,9 +129,9 @@ struct ProduceResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const PartitionProduceResponse&) const = default;
-    template <class T = PartitionProduceResponse>
+    template <class T = PartitionProduceResponse, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("index", &T::index, since(0)),
           field("errorCode", &T::error_code, since(0)),
           field("baseOffset", &T::base_offset, since(0)),
@@ -153,9 +153,9 @@ struct ProduceResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TopicProduceResponse&) const = default;
-    template <class T = TopicProduceResponse>
+    template <class T = TopicProduceResponse, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, between(0, 12)).ignorable(),
           field("topicId", &T::topic_id, since(13)).ignorable(),
           field("partitionResponses", &T::partition_responses, since(0)),
@@ -173,9 +173,9 @@ struct ProduceResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const NodeEndpoint&) const = default;
-    template <class T = NodeEndpoint>
+    template <class T = NodeEndpoint, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("nodeId", &T::node_id, since(10)),
           field("host", &T::host, since(10)),
           field("port", &T::port, since(10)),
@@ -190,9 +190,9 @@ struct ProduceResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ProduceResponse&) const = default;
-  template <class T = ProduceResponse>
+  template <class T = ProduceResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("responses", &T::responses, since(0)),
         field("throttleTimeMs", &T::throttle_time_ms, since(1)).ignorable(),
         field("nodeEndpoints", &T::node_endpoints, since(10)).tagged(0, since(10)),

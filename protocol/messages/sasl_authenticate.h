@@ -23,9 +23,9 @@ struct SaslAuthenticateRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const SaslAuthenticateRequest&) const = default;
-  template <class T = SaslAuthenticateRequest>
+  template <class T = SaslAuthenticateRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("authBytes", &T::auth_bytes, since(0)),
     };
   }
@@ -42,9 +42,9 @@ struct SaslAuthenticateResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const SaslAuthenticateResponse&) const = default;
-  template <class T = SaslAuthenticateResponse>
+  template <class T = SaslAuthenticateResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("errorCode", &T::error_code, since(0)),
         field("errorMessage", &T::error_message, since(0)).nullable(since(0)),
         field("authBytes", &T::auth_bytes, since(0)),

@@ -22,9 +22,9 @@ struct SaslHandshakeRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const SaslHandshakeRequest&) const = default;
-  template <class T = SaslHandshakeRequest>
+  template <class T = SaslHandshakeRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("mechanism", &T::mechanism, since(0)),
     };
   }
@@ -39,9 +39,9 @@ struct SaslHandshakeResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const SaslHandshakeResponse&) const = default;
-  template <class T = SaslHandshakeResponse>
+  template <class T = SaslHandshakeResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("errorCode", &T::error_code, since(0)),
         field("mechanisms", &T::mechanisms, since(0)),
     };

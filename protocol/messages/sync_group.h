@@ -30,9 +30,9 @@ struct SyncGroupRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const SyncGroupRequestAssignment&) const = default;
-    template <class T = SyncGroupRequestAssignment>
+    template <class T = SyncGroupRequestAssignment, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("memberId", &T::member_id, since(0)),
           field("assignment", &T::assignment, since(0)),
       };
@@ -49,9 +49,9 @@ struct SyncGroupRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const SyncGroupRequest&) const = default;
-  template <class T = SyncGroupRequest>
+  template <class T = SyncGroupRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("groupId", &T::group_id, since(0)),
         field("generationId", &T::generation_id, since(0)),
         field("memberId", &T::member_id, since(0)),
@@ -75,9 +75,9 @@ struct SyncGroupResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const SyncGroupResponse&) const = default;
-  template <class T = SyncGroupResponse>
+  template <class T = SyncGroupResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(1)).ignorable(),
         field("errorCode", &T::error_code, since(0)),
         field("protocolType", &T::protocol_type, since(5)).nullable(since(5)).ignorable(),

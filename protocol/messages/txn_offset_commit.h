@@ -33,9 +33,10 @@ struct TxnOffsetCommitRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TxnOffsetCommitRequestPartition&) const = default;
-    template <class T = TxnOffsetCommitRequestPartition>
+    template <class T = TxnOffsetCommitRequestPartition,
+              template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partitionIndex", &T::partition_index, since(0)),
           field("committedOffset", &T::committed_offset, since(0)),
           field("committedLeaderEpoch", &T::committed_leader_epoch, since(2)).ignorable(),
@@ -53,9 +54,9 @@ struct TxnOffsetCommitRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TxnOffsetCommitRequestTopic&) const = default;
-    template <class T = TxnOffsetCommitRequestTopic>
+    template <class T = TxnOffsetCommitRequestTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, between(0, 5)).ignorable(),
           field("topicId", &T::topic_id, since(6)).ignorable(),
           field("partitions", &T::partitions, since(0)),
@@ -74,9 +75,9 @@ struct TxnOffsetCommitRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const TxnOffsetCommitRequest&) const = default;
-  template <class T = TxnOffsetCommitRequest>
+  template <class T = TxnOffsetCommitRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("transactionalId", &T::transactional_id, since(0)),
         field("groupId", &T::group_id, since(0)),
         field("producerId", &T::producer_id, since(0)),
@@ -101,9 +102,10 @@ struct TxnOffsetCommitResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TxnOffsetCommitResponsePartition&) const = default;
-    template <class T = TxnOffsetCommitResponsePartition>
+    template <class T = TxnOffsetCommitResponsePartition,
+              template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partitionIndex", &T::partition_index, since(0)),
           field("errorCode", &T::error_code, since(0)),
       };
@@ -119,9 +121,9 @@ struct TxnOffsetCommitResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TxnOffsetCommitResponseTopic&) const = default;
-    template <class T = TxnOffsetCommitResponseTopic>
+    template <class T = TxnOffsetCommitResponseTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, between(0, 5)).ignorable(),
           field("topicId", &T::topic_id, since(6)).ignorable(),
           field("partitions", &T::partitions, since(0)),
@@ -134,9 +136,9 @@ struct TxnOffsetCommitResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const TxnOffsetCommitResponse&) const = default;
-  template <class T = TxnOffsetCommitResponse>
+  template <class T = TxnOffsetCommitResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("topics", &T::topics, since(0)),
     };

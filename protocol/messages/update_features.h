@@ -30,9 +30,9 @@ struct UpdateFeaturesRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const FeatureUpdateKey&) const = default;
-    template <class T = FeatureUpdateKey>
+    template <class T = FeatureUpdateKey, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("feature", &T::feature, since(0)),
           field("maxVersionLevel", &T::max_version_level, since(0)),
           field("allowDowngrade", &T::allow_downgrade, only(0)),
@@ -47,9 +47,9 @@ struct UpdateFeaturesRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const UpdateFeaturesRequest&) const = default;
-  template <class T = UpdateFeaturesRequest>
+  template <class T = UpdateFeaturesRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("timeoutMs", &T::timeout_ms, since(0)),
         field("featureUpdates", &T::feature_updates, since(0)),
         field("validateOnly", &T::validate_only, since(1)),
@@ -70,9 +70,9 @@ struct UpdateFeaturesResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const UpdatableFeatureResult&) const = default;
-    template <class T = UpdatableFeatureResult>
+    template <class T = UpdatableFeatureResult, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("feature", &T::feature, since(0)),
           field("errorCode", &T::error_code, since(0)),
           field("errorMessage", &T::error_message, since(0)).nullable(since(0)),
@@ -87,9 +87,9 @@ struct UpdateFeaturesResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const UpdateFeaturesResponse&) const = default;
-  template <class T = UpdateFeaturesResponse>
+  template <class T = UpdateFeaturesResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("throttleTimeMs", &T::throttle_time_ms, since(0)),
         field("errorCode", &T::error_code, since(0)),
         field("errorMessage", &T::error_message, since(0)).nullable(since(0)),

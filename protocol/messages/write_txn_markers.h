@@ -28,9 +28,9 @@ struct WriteTxnMarkersRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const WritableTxnMarkerTopic&) const = default;
-    template <class T = WritableTxnMarkerTopic>
+    template <class T = WritableTxnMarkerTopic, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("partitionIndexes", &T::partition_indexes, since(0)),
       };
@@ -49,9 +49,9 @@ struct WriteTxnMarkersRequest {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const WritableTxnMarker&) const = default;
-    template <class T = WritableTxnMarker>
+    template <class T = WritableTxnMarker, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("producerId", &T::producer_id, since(0)),
           field("producerEpoch", &T::producer_epoch, since(0)),
           field("transactionResult", &T::transaction_result, since(0)),
@@ -66,9 +66,9 @@ struct WriteTxnMarkersRequest {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const WriteTxnMarkersRequest&) const = default;
-  template <class T = WriteTxnMarkersRequest>
+  template <class T = WriteTxnMarkersRequest, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("markers", &T::markers, since(0)),
     };
   }
@@ -86,9 +86,10 @@ struct WriteTxnMarkersResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const WritableTxnMarkerPartitionResult&) const = default;
-    template <class T = WritableTxnMarkerPartitionResult>
+    template <class T = WritableTxnMarkerPartitionResult,
+              template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partitionIndex", &T::partition_index, since(0)),
           field("errorCode", &T::error_code, since(0)),
       };
@@ -103,9 +104,9 @@ struct WriteTxnMarkersResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const WritableTxnMarkerTopicResult&) const = default;
-    template <class T = WritableTxnMarkerTopicResult>
+    template <class T = WritableTxnMarkerTopicResult, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -120,9 +121,9 @@ struct WriteTxnMarkersResponse {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const WritableTxnMarkerResult&) const = default;
-    template <class T = WritableTxnMarkerResult>
+    template <class T = WritableTxnMarkerResult, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("producerId", &T::producer_id, since(0)),
           field("topics", &T::topics, since(0)),
       };
@@ -133,9 +134,9 @@ struct WriteTxnMarkersResponse {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const WriteTxnMarkersResponse&) const = default;
-  template <class T = WriteTxnMarkersResponse>
+  template <class T = WriteTxnMarkersResponse, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("markers", &T::markers, since(0)),
     };
   }

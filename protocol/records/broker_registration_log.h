@@ -28,9 +28,9 @@ struct RegisterBrokerRecord {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const BrokerEndpoint&) const = default;
-    template <class T = BrokerEndpoint>
+    template <class T = BrokerEndpoint, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("host", &T::host, since(0)),
           field("port", &T::port, since(0)),
@@ -48,9 +48,9 @@ struct RegisterBrokerRecord {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const BrokerFeature&) const = default;
-    template <class T = BrokerFeature>
+    template <class T = BrokerFeature, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("minSupportedVersion", &T::min_supported_version, since(0)),
           field("maxSupportedVersion", &T::max_supported_version, since(0)),
@@ -72,9 +72,9 @@ struct RegisterBrokerRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const RegisterBrokerRecord&) const = default;
-  template <class T = RegisterBrokerRecord>
+  template <class T = RegisterBrokerRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("brokerId", &T::broker_id, since(0)),
         field("isMigratingZkBroker", &T::is_migrating_zk_broker, since(2)),
         field("incarnationId", &T::incarnation_id, since(0)),
@@ -105,9 +105,9 @@ struct BrokerRegistrationChangeRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const BrokerRegistrationChangeRecord&) const = default;
-  template <class T = BrokerRegistrationChangeRecord>
+  template <class T = BrokerRegistrationChangeRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("brokerId", &T::broker_id, since(0)),
         field("brokerEpoch", &T::broker_epoch, since(0)),
         field("fenced", &T::fenced, since(0)).tagged(0, since(0)),

@@ -22,9 +22,9 @@ struct ConsumerGroupMetadataKey {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConsumerGroupMetadataKey&) const = default;
-  template <class T = ConsumerGroupMetadataKey>
+  template <class T = ConsumerGroupMetadataKey, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("groupId", &T::group_id, only(0)),
     };
   }
@@ -39,9 +39,9 @@ struct ConsumerGroupMetadataValue {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConsumerGroupMetadataValue&) const = default;
-  template <class T = ConsumerGroupMetadataValue>
+  template <class T = ConsumerGroupMetadataValue, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("epoch", &T::epoch, since(0)),
         field("metadataHash", &T::metadata_hash, since(0)).tagged(0, since(0)),
     };
@@ -56,9 +56,10 @@ struct ConsumerGroupPartitionMetadataKey {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConsumerGroupPartitionMetadataKey&) const = default;
-  template <class T = ConsumerGroupPartitionMetadataKey>
+  template <class T = ConsumerGroupPartitionMetadataKey,
+            template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("groupId", &T::group_id, only(0)),
     };
   }
@@ -76,9 +77,9 @@ struct ConsumerGroupPartitionMetadataValue {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const PartitionMetadata&) const = default;
-    template <class T = PartitionMetadata>
+    template <class T = PartitionMetadata, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("partition", &T::partition, since(0)),
           field("racks", &T::racks, since(0)),
       };
@@ -95,9 +96,9 @@ struct ConsumerGroupPartitionMetadataValue {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TopicMetadata&) const = default;
-    template <class T = TopicMetadata>
+    template <class T = TopicMetadata, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topicId", &T::topic_id, since(0)),
           field("topicName", &T::topic_name, since(0)),
           field("numPartitions", &T::num_partitions, since(0)),
@@ -110,9 +111,10 @@ struct ConsumerGroupPartitionMetadataValue {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConsumerGroupPartitionMetadataValue&) const = default;
-  template <class T = ConsumerGroupPartitionMetadataValue>
+  template <class T = ConsumerGroupPartitionMetadataValue,
+            template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("topics", &T::topics, since(0)),
     };
   }
@@ -127,9 +129,9 @@ struct ConsumerGroupMemberMetadataKey {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConsumerGroupMemberMetadataKey&) const = default;
-  template <class T = ConsumerGroupMemberMetadataKey>
+  template <class T = ConsumerGroupMemberMetadataKey, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("groupId", &T::group_id, only(0)),
         field("memberId", &T::member_id, only(0)),
     };
@@ -148,9 +150,9 @@ struct ConsumerGroupMemberMetadataValue {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ClassicProtocol&) const = default;
-    template <class T = ClassicProtocol>
+    template <class T = ClassicProtocol, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("metadata", &T::metadata, since(0)),
       };
@@ -165,9 +167,9 @@ struct ConsumerGroupMemberMetadataValue {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ClassicMemberMetadata&) const = default;
-    template <class T = ClassicMemberMetadata>
+    template <class T = ClassicMemberMetadata, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("sessionTimeoutMs", &T::session_timeout_ms, since(0)),
           field("supportedProtocols", &T::supported_protocols, since(0)),
       };
@@ -186,9 +188,9 @@ struct ConsumerGroupMemberMetadataValue {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConsumerGroupMemberMetadataValue&) const = default;
-  template <class T = ConsumerGroupMemberMetadataValue>
+  template <class T = ConsumerGroupMemberMetadataValue, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("instanceId", &T::instance_id, since(0)).nullable(since(0)),
         field("rackId", &T::rack_id, since(0)).nullable(since(0)),
         field("clientId", &T::client_id, since(0)),
@@ -212,9 +214,10 @@ struct ConsumerGroupTargetAssignmentMetadataKey {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConsumerGroupTargetAssignmentMetadataKey&) const = default;
-  template <class T = ConsumerGroupTargetAssignmentMetadataKey>
+  template <class T = ConsumerGroupTargetAssignmentMetadataKey,
+            template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("groupId", &T::group_id, only(0)),
     };
   }
@@ -229,9 +232,10 @@ struct ConsumerGroupTargetAssignmentMetadataValue {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConsumerGroupTargetAssignmentMetadataValue&) const = default;
-  template <class T = ConsumerGroupTargetAssignmentMetadataValue>
+  template <class T = ConsumerGroupTargetAssignmentMetadataValue,
+            template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("assignmentEpoch", &T::assignment_epoch, since(0)),
         field("assignmentTimestamp", &T::assignment_timestamp, since(0))
             .tagged(0, since(0))
@@ -249,9 +253,10 @@ struct ConsumerGroupTargetAssignmentMemberKey {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConsumerGroupTargetAssignmentMemberKey&) const = default;
-  template <class T = ConsumerGroupTargetAssignmentMemberKey>
+  template <class T = ConsumerGroupTargetAssignmentMemberKey,
+            template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("groupId", &T::group_id, only(0)),
         field("memberId", &T::member_id, only(0)),
     };
@@ -270,9 +275,9 @@ struct ConsumerGroupTargetAssignmentMemberValue {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TopicPartition&) const = default;
-    template <class T = TopicPartition>
+    template <class T = TopicPartition, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topicId", &T::topic_id, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -283,9 +288,10 @@ struct ConsumerGroupTargetAssignmentMemberValue {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConsumerGroupTargetAssignmentMemberValue&) const = default;
-  template <class T = ConsumerGroupTargetAssignmentMemberValue>
+  template <class T = ConsumerGroupTargetAssignmentMemberValue,
+            template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("topicPartitions", &T::topic_partitions, since(0)),
     };
   }
@@ -300,9 +306,10 @@ struct ConsumerGroupCurrentMemberAssignmentKey {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConsumerGroupCurrentMemberAssignmentKey&) const = default;
-  template <class T = ConsumerGroupCurrentMemberAssignmentKey>
+  template <class T = ConsumerGroupCurrentMemberAssignmentKey,
+            template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("groupId", &T::group_id, only(0)),
         field("memberId", &T::member_id, only(0)),
     };
@@ -322,9 +329,9 @@ struct ConsumerGroupCurrentMemberAssignmentValue {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TopicPartitions&) const = default;
-    template <class T = TopicPartitions>
+    template <class T = TopicPartitions, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topicId", &T::topic_id, since(0)),
           field("partitions", &T::partitions, since(0)),
           field("assignmentEpochs", &T::assignment_epochs, since(0))
@@ -342,9 +349,10 @@ struct ConsumerGroupCurrentMemberAssignmentValue {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConsumerGroupCurrentMemberAssignmentValue&) const = default;
-  template <class T = ConsumerGroupCurrentMemberAssignmentValue>
+  template <class T = ConsumerGroupCurrentMemberAssignmentValue,
+            template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("memberEpoch", &T::member_epoch, since(0)),
         field("previousMemberEpoch", &T::previous_member_epoch, since(0)),
         field("state", &T::state, since(0)),
@@ -363,9 +371,10 @@ struct ConsumerGroupRegularExpressionKey {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConsumerGroupRegularExpressionKey&) const = default;
-  template <class T = ConsumerGroupRegularExpressionKey>
+  template <class T = ConsumerGroupRegularExpressionKey,
+            template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("groupId", &T::group_id, only(0)),
         field("regularExpression", &T::regular_expression, only(0)),
     };
@@ -382,9 +391,10 @@ struct ConsumerGroupRegularExpressionValue {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConsumerGroupRegularExpressionValue&) const = default;
-  template <class T = ConsumerGroupRegularExpressionValue>
+  template <class T = ConsumerGroupRegularExpressionValue,
+            template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("topics", &T::topics, since(0)),
         field("version", &T::version, since(0)),
         field("timestamp", &T::timestamp, since(0)),

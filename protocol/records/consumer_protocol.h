@@ -26,9 +26,9 @@ struct ConsumerProtocolSubscription {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TopicPartition&) const = default;
-    template <class T = TopicPartition>
+    template <class T = TopicPartition, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topic", &T::topic, since(1)),
           field("partitions", &T::partitions, since(1)),
       };
@@ -43,9 +43,9 @@ struct ConsumerProtocolSubscription {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConsumerProtocolSubscription&) const = default;
-  template <class T = ConsumerProtocolSubscription>
+  template <class T = ConsumerProtocolSubscription, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("topics", &T::topics, since(0)),
         field("userData", &T::user_data, since(0)).nullable(since(0)),
         field("ownedPartitions", &T::owned_partitions, since(1)).ignorable(),
@@ -67,9 +67,9 @@ struct ConsumerProtocolAssignment {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const TopicPartition&) const = default;
-    template <class T = TopicPartition>
+    template <class T = TopicPartition, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topic", &T::topic, since(0)),
           field("partitions", &T::partitions, since(0)),
       };
@@ -81,9 +81,9 @@ struct ConsumerProtocolAssignment {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConsumerProtocolAssignment&) const = default;
-  template <class T = ConsumerProtocolAssignment>
+  template <class T = ConsumerProtocolAssignment, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("assignedPartitions", &T::assigned_partitions, since(0)),
         field("userData", &T::user_data, since(0)).nullable(since(0)),
     };

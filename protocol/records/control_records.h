@@ -19,9 +19,9 @@ struct EndTxnMarker {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const EndTxnMarker&) const = default;
-  template <class T = EndTxnMarker>
+  template <class T = EndTxnMarker, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("coordinatorEpoch", &T::coordinator_epoch, since(0)),
     };
   }
@@ -39,9 +39,9 @@ struct LeaderChangeMessage {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const Voter&) const = default;
-    template <class T = Voter>
+    template <class T = Voter, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("voterId", &T::voter_id, since(0)),
           field("voterDirectoryId", &T::voter_directory_id, since(1)),
       };
@@ -55,9 +55,9 @@ struct LeaderChangeMessage {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const LeaderChangeMessage&) const = default;
-  template <class T = LeaderChangeMessage>
+  template <class T = LeaderChangeMessage, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("version", &T::version, since(0)),
         field("leaderId", &T::leader_id, since(0)),
         field("voters", &T::voters, since(0)),
@@ -76,9 +76,9 @@ struct AbortedTxn {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const AbortedTxn&) const = default;
-  template <class T = AbortedTxn>
+  template <class T = AbortedTxn, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("producerId", &T::producer_id, since(0)),
         field("firstOffset", &T::first_offset, since(0)),
         field("lastOffset", &T::last_offset, since(0)),
@@ -105,9 +105,9 @@ struct ProducerSnapshot {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ProducerEntry&) const = default;
-    template <class T = ProducerEntry>
+    template <class T = ProducerEntry, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("producerId", &T::producer_id, only(1)),
           field("epoch", &T::epoch, only(1)),
           field("lastSequence", &T::last_sequence, only(1)),
@@ -125,9 +125,9 @@ struct ProducerSnapshot {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ProducerSnapshot&) const = default;
-  template <class T = ProducerSnapshot>
+  template <class T = ProducerSnapshot, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("crc", &T::crc, only(1)),
         field("producerEntries", &T::producer_entries, only(1)),
     };

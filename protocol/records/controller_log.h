@@ -22,9 +22,9 @@ struct UnregisterBrokerRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const UnregisterBrokerRecord&) const = default;
-  template <class T = UnregisterBrokerRecord>
+  template <class T = UnregisterBrokerRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("brokerId", &T::broker_id, since(0)),
         field("brokerEpoch", &T::broker_epoch, since(0)),
     };
@@ -39,9 +39,9 @@ struct FenceBrokerRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const FenceBrokerRecord&) const = default;
-  template <class T = FenceBrokerRecord>
+  template <class T = FenceBrokerRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("id", &T::id, since(0)),
         field("epoch", &T::epoch, since(0)),
     };
@@ -56,9 +56,9 @@ struct UnfenceBrokerRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const UnfenceBrokerRecord&) const = default;
-  template <class T = UnfenceBrokerRecord>
+  template <class T = UnfenceBrokerRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("id", &T::id, since(0)),
         field("epoch", &T::epoch, since(0)),
     };
@@ -79,9 +79,9 @@ struct DelegationTokenRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const DelegationTokenRecord&) const = default;
-  template <class T = DelegationTokenRecord>
+  template <class T = DelegationTokenRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("owner", &T::owner, since(0)),
         field("requester", &T::requester, since(0)),
         field("renewers", &T::renewers, since(0)),
@@ -111,9 +111,9 @@ struct ZkMigrationStateRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ZkMigrationStateRecord&) const = default;
-  template <class T = ZkMigrationStateRecord>
+  template <class T = ZkMigrationStateRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{field("zkMigrationState", &T::zk_migration_state, since(0))};
+    return List{field("zkMigrationState", &T::zk_migration_state, since(0))};
   }
 };
 
@@ -126,9 +126,9 @@ struct BeginTransactionRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const BeginTransactionRecord&) const = default;
-  template <class T = BeginTransactionRecord>
+  template <class T = BeginTransactionRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{field("name", &T::name, since(0)).tagged(0, since(0)).nullable(since(0))};
+    return List{field("name", &T::name, since(0)).tagged(0, since(0)).nullable(since(0))};
   }
 };
 
@@ -150,9 +150,9 @@ struct AbortTransactionRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const AbortTransactionRecord&) const = default;
-  template <class T = AbortTransactionRecord>
+  template <class T = AbortTransactionRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{field("reason", &T::reason, since(0)).tagged(0, since(0)).nullable(since(0))};
+    return List{field("reason", &T::reason, since(0)).tagged(0, since(0)).nullable(since(0))};
   }
 };
 
@@ -164,9 +164,9 @@ struct RemoveDelegationTokenRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const RemoveDelegationTokenRecord&) const = default;
-  template <class T = RemoveDelegationTokenRecord>
+  template <class T = RemoveDelegationTokenRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{field("tokenId", &T::token_id, since(0))};
+    return List{field("tokenId", &T::token_id, since(0))};
   }
 };
 
@@ -178,9 +178,9 @@ struct ClearElrRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ClearElrRecord&) const = default;
-  template <class T = ClearElrRecord>
+  template <class T = ClearElrRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{field("topicName", &T::topic_name, since(0))};
+    return List{field("topicName", &T::topic_name, since(0))};
   }
 };
 

@@ -25,9 +25,9 @@ struct LegacyOffsetCommitKey {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const LegacyOffsetCommitKey&) const = default;
-  template <class T = LegacyOffsetCommitKey>
+  template <class T = LegacyOffsetCommitKey, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("group", &T::group, only(0)),
         field("topic", &T::topic, only(0)),
         field("partition", &T::partition, only(0)),
@@ -45,9 +45,9 @@ struct LegacyOffsetCommitValue {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const LegacyOffsetCommitValue&) const = default;
-  template <class T = LegacyOffsetCommitValue>
+  template <class T = LegacyOffsetCommitValue, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("offset", &T::offset, only(0)),
         field("metadata", &T::metadata, only(0)),
         field("commitTimestamp", &T::commit_timestamp, only(0)),
@@ -64,9 +64,9 @@ struct OffsetCommitKey {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const OffsetCommitKey&) const = default;
-  template <class T = OffsetCommitKey>
+  template <class T = OffsetCommitKey, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("group", &T::group, only(0)),
         field("topic", &T::topic, only(0)),
         field("partition", &T::partition, only(0)),
@@ -87,9 +87,9 @@ struct OffsetCommitValue {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const OffsetCommitValue&) const = default;
-  template <class T = OffsetCommitValue>
+  template <class T = OffsetCommitValue, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("offset", &T::offset, since(0)),
         field("leaderEpoch", &T::leader_epoch, since(3)).ignorable(),
         field("metadata", &T::metadata, since(0)),
@@ -107,9 +107,9 @@ struct GroupMetadataKey {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const GroupMetadataKey&) const = default;
-  template <class T = GroupMetadataKey>
+  template <class T = GroupMetadataKey, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("group", &T::group, only(0)),
     };
   }
@@ -133,9 +133,9 @@ struct GroupMetadataValue {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const MemberMetadata&) const = default;
-    template <class T = MemberMetadata>
+    template <class T = MemberMetadata, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("memberId", &T::member_id, since(0)),
           field("groupInstanceId", &T::group_instance_id, since(3)).nullable(since(3)).ignorable(),
           field("clientId", &T::client_id, since(0)),
@@ -157,9 +157,9 @@ struct GroupMetadataValue {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const GroupMetadataValue&) const = default;
-  template <class T = GroupMetadataValue>
+  template <class T = GroupMetadataValue, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("protocolType", &T::protocol_type, since(0)),
         field("generation", &T::generation, since(0)),
         field("protocol", &T::protocol, since(0)).nullable(since(0)),

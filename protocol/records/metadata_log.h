@@ -24,9 +24,9 @@ struct TopicRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const TopicRecord&) const = default;
-  template <class T = TopicRecord>
+  template <class T = TopicRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("name", &T::name, since(0)),
         field("topicId", &T::topic_id, since(0)),
     };
@@ -53,9 +53,9 @@ struct PartitionRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const PartitionRecord&) const = default;
-  template <class T = PartitionRecord>
+  template <class T = PartitionRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("partitionId", &T::partition_id, since(0)),
         field("topicId", &T::topic_id, since(0)),
         field("replicas", &T::replicas, since(0)),
@@ -85,9 +85,9 @@ struct ConfigRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ConfigRecord&) const = default;
-  template <class T = ConfigRecord>
+  template <class T = ConfigRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("resourceType", &T::resource_type, since(0)),
         field("resourceName", &T::resource_name, since(0)),
         field("name", &T::name, since(0)),
@@ -116,9 +116,9 @@ struct PartitionChangeRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const PartitionChangeRecord&) const = default;
-  template <class T = PartitionChangeRecord>
+  template <class T = PartitionChangeRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("partitionId", &T::partition_id, since(0)),
         field("topicId", &T::topic_id, since(0)),
         field("isr", &T::isr, since(0)).tagged(0, since(0)).nullable(since(0)),
@@ -147,9 +147,9 @@ struct RemoveTopicRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const RemoveTopicRecord&) const = default;
-  template <class T = RemoveTopicRecord>
+  template <class T = RemoveTopicRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{field("topicId", &T::topic_id, since(0))};
+    return List{field("topicId", &T::topic_id, since(0))};
   }
 };
 
@@ -161,9 +161,9 @@ struct FeatureLevelRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const FeatureLevelRecord&) const = default;
-  template <class T = FeatureLevelRecord>
+  template <class T = FeatureLevelRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("name", &T::name, since(0)),
         field("featureLevel", &T::feature_level, since(0)),
     };
@@ -179,9 +179,9 @@ struct ProducerIdsRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ProducerIdsRecord&) const = default;
-  template <class T = ProducerIdsRecord>
+  template <class T = ProducerIdsRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("brokerId", &T::broker_id, since(0)),
         field("brokerEpoch", &T::broker_epoch, since(0)),
         field("nextProducerId", &T::next_producer_id, since(0)),
@@ -200,9 +200,9 @@ struct SnapshotHeaderRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const SnapshotHeaderRecord&) const = default;
-  template <class T = SnapshotHeaderRecord>
+  template <class T = SnapshotHeaderRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("version", &T::version, since(0)),
         field("lastContainedLogTimestamp", &T::last_contained_log_timestamp, since(0)),
     };
@@ -217,9 +217,9 @@ struct SnapshotFooterRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const SnapshotFooterRecord&) const = default;
-  template <class T = SnapshotFooterRecord>
+  template <class T = SnapshotFooterRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{field("version", &T::version, since(0))};
+    return List{field("version", &T::version, since(0))};
   }
 };
 

@@ -28,9 +28,9 @@ struct RegisterControllerRecord {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ControllerEndpoint&) const = default;
-    template <class T = ControllerEndpoint>
+    template <class T = ControllerEndpoint, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("host", &T::host, since(0)),
           field("port", &T::port, since(0)),
@@ -48,9 +48,9 @@ struct RegisterControllerRecord {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const ControllerFeature&) const = default;
-    template <class T = ControllerFeature>
+    template <class T = ControllerFeature, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("minSupportedVersion", &T::min_supported_version, since(0)),
           field("maxSupportedVersion", &T::max_supported_version, since(0)),
@@ -66,9 +66,9 @@ struct RegisterControllerRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const RegisterControllerRecord&) const = default;
-  template <class T = RegisterControllerRecord>
+  template <class T = RegisterControllerRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("controllerId", &T::controller_id, since(0)),
         field("incarnationId", &T::incarnation_id, since(0)),
         field("zkMigrationReady", &T::zk_migration_ready, since(0)),
@@ -86,9 +86,9 @@ struct UnregisterControllerRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const UnregisterControllerRecord&) const = default;
-  template <class T = UnregisterControllerRecord>
+  template <class T = UnregisterControllerRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{field("controllerId", &T::controller_id, since(0))};
+    return List{field("controllerId", &T::controller_id, since(0))};
   }
 };
 
@@ -101,9 +101,9 @@ struct KRaftVersionRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const KRaftVersionRecord&) const = default;
-  template <class T = KRaftVersionRecord>
+  template <class T = KRaftVersionRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("version", &T::version, since(0)),
         field("kRaftVersion", &T::kraft_version, since(0)),
     };
@@ -123,9 +123,9 @@ struct VotersRecord {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const Endpoint&) const = default;
-    template <class T = Endpoint>
+    template <class T = Endpoint, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("name", &T::name, since(0)),
           field("host", &T::host, since(0)),
           field("port", &T::port, since(0)),
@@ -141,9 +141,9 @@ struct VotersRecord {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const KRaftVersionFeature&) const = default;
-    template <class T = KRaftVersionFeature>
+    template <class T = KRaftVersionFeature, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("minSupportedVersion", &T::min_supported_version, since(0)),
           field("maxSupportedVersion", &T::max_supported_version, since(0)),
       };
@@ -160,9 +160,9 @@ struct VotersRecord {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const Voter&) const = default;
-    template <class T = Voter>
+    template <class T = Voter, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("voterId", &T::voter_id, since(0)),
           field("voterDirectoryId", &T::voter_directory_id, since(0)),
           field("endpoints", &T::endpoints, since(0)),
@@ -176,9 +176,9 @@ struct VotersRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const VotersRecord&) const = default;
-  template <class T = VotersRecord>
+  template <class T = VotersRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("version", &T::version, since(0)),
         field("voters", &T::voters, since(0)),
     };

@@ -30,9 +30,9 @@ struct UserScramCredentialRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const UserScramCredentialRecord&) const = default;
-  template <class T = UserScramCredentialRecord>
+  template <class T = UserScramCredentialRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("name", &T::name, since(0)),
         field("mechanism", &T::mechanism, since(0)),
         field("salt", &T::salt, since(0)),
@@ -52,9 +52,9 @@ struct RemoveUserScramCredentialRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const RemoveUserScramCredentialRecord&) const = default;
-  template <class T = RemoveUserScramCredentialRecord>
+  template <class T = RemoveUserScramCredentialRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("name", &T::name, since(0)),
         field("mechanism", &T::mechanism, since(0)),
     };
@@ -76,9 +76,9 @@ struct AccessControlEntryRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const AccessControlEntryRecord&) const = default;
-  template <class T = AccessControlEntryRecord>
+  template <class T = AccessControlEntryRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("id", &T::id, since(0)),
         field("resourceType", &T::resource_type, since(0)),
         field("resourceName", &T::resource_name, since(0)),
@@ -99,9 +99,9 @@ struct RemoveAccessControlEntryRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const RemoveAccessControlEntryRecord&) const = default;
-  template <class T = RemoveAccessControlEntryRecord>
+  template <class T = RemoveAccessControlEntryRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{field("id", &T::id, since(0))};
+    return List{field("id", &T::id, since(0))};
   }
 };
 
@@ -116,9 +116,9 @@ struct ClientQuotaRecord {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const EntityData&) const = default;
-    template <class T = EntityData>
+    template <class T = EntityData, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("entityType", &T::entity_type, since(0)),
           field("entityName", &T::entity_name, since(0)).nullable(since(0)),
       };
@@ -132,9 +132,9 @@ struct ClientQuotaRecord {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const ClientQuotaRecord&) const = default;
-  template <class T = ClientQuotaRecord>
+  template <class T = ClientQuotaRecord, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("entity", &T::entity, since(0)),
         field("key", &T::key, since(0)),
         field("value", &T::value, since(0)),

@@ -21,9 +21,9 @@ struct TransactionLogKey {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const TransactionLogKey&) const = default;
-  template <class T = TransactionLogKey>
+  template <class T = TransactionLogKey, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("transactionalId", &T::transactional_id, only(0)),
     };
   }
@@ -41,9 +41,9 @@ struct TransactionLogValue {
     UnknownTaggedFields unknown_tagged_fields;
 
     bool operator==(const PartitionsSchema&) const = default;
-    template <class T = PartitionsSchema>
+    template <class T = PartitionsSchema, template <class...> class List = std::tuple>
     static constexpr auto fields() {
-      return std::tuple{
+      return List{
           field("topic", &T::topic, since(0)),
           field("partitionIds", &T::partition_ids, since(0)),
       };
@@ -65,9 +65,9 @@ struct TransactionLogValue {
   UnknownTaggedFields unknown_tagged_fields;
 
   bool operator==(const TransactionLogValue&) const = default;
-  template <class T = TransactionLogValue>
+  template <class T = TransactionLogValue, template <class...> class List = std::tuple>
   static constexpr auto fields() {
-    return std::tuple{
+    return List{
         field("producerId", &T::producer_id, since(0)),
         field("previousProducerId", &T::previous_producer_id, since(1)).tagged(0, since(1)),
         field("nextProducerId", &T::next_producer_id, since(1)).tagged(1, since(1)),

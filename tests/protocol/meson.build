@@ -11,6 +11,7 @@ test('protocol', executable('protocol_test', files(
     'base/bytes_test.cc',
     'base/nearest_test.cc',
     'base/random_test.cc',
+    'base/result_test.cc',
     'base/text_test.cc',
     'base/utf8_test.cc',
     'base/uuid_test.cc',
@@ -35,6 +36,10 @@ test('protocol', executable('protocol_test', files(
   link_with: [test_main, message_types],
   dependencies: [protocol, golden, certificates, catch2, dependency('liblz4'), dependency('nlohmann_json')]),
   env: effort, timeout: 400)
+
+# In one unit with the tests above, codec_walk.h would compile every codec that they use.
+test('protocol own message', executable('own_message_test', 'own_message_test.cc',
+  override_options: unoptimised, link_with: test_main, dependencies: [protocol, catch2]))
 
 if get_option('b_sanitize') == 'none'
   test('protocol allocation', executable('allocation_test', files(
