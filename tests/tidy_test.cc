@@ -205,6 +205,27 @@ TEST_CASE("Only a driver reads the clock", "[tidy]") {
   require_none(violations);
 }
 
+TEST_CASE("Processes are started, and Linux is assumed, in few files", "[tidy]") {
+  const auto has_any = [](const std::string& text, std::initializer_list<const char*> words) {
+    return std::ranges::any_of(words, [&](auto it) { return text.find(it) != std::string::npos; });
+  };
+  // The installed client library cannot use tools/process.
+  const std::set<std::string> starters = {"client/network/token_command.cc",
+                                          "tools/process/child_process.cc"};
+  std::vector<std::string> violations;
+  for (const SourceFile& source : sources()) {
+    if (source.folder == "tests" || starters.contains(source.path)) continue;
+    if (has_any(without_comments_and_literals(source.text),
+                {"fork(", "posix_spawn", "execv", "execl", "popen(", "::system("}))
+      violations.push_back(source.path + " starts a process");
+    if (!source.path.starts_with("tools/process/") &&
+        !source.path.starts_with("tools/packaging/") &&
+        has_any(source.text, {"prctl(", "mallopt(", "syscall(", "closefrom", "\"/proc/"}))
+      violations.push_back(source.path + " makes a Linux-only call");
+  }
+  require_none(violations);
+}
+
 TEST_CASE("Files and functions keep to their sizes", "[tidy]") {
   std::vector<std::string> violations;
   for (const SourceFile& source : sources()) {

@@ -53,7 +53,7 @@ subdir('course/grade')
 subdir('course/engine')
 subdir('course')
 
-torture_parts = declare_dependency(dependencies: [fencing_example],
+torture_parts = declare_dependency(dependencies: [fencing_example, process],
   link_with: static_library('torture_parts', 'torture/claims.cc', 'torture/worker_process.cc',
     dependencies: [fencing_example]))
 

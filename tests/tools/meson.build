@@ -1,5 +1,6 @@
 # Tests of tools.
 tools_tests = files(
+  'child_process_test.cc',
   'conform_test.cc',
   'hanging_transactions_test.cc',
   'page_test.cc',

@@ -3,7 +3,6 @@
 #include "tools/commands/serve.h"
 
 #include <fmt/core.h>
-#include <malloc.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -29,6 +28,7 @@
 #include "protocol/base/text.h"
 #include "tools/cli/complain.h"
 #include "tools/cli/exit_code.h"
+#include "tools/process/this_process.h"
 #include "tools/scenario/page/page.h"
 #include "tools/scenario/parse/settings.h"
 #include "tools/scenario/report/timeline/live_timeline.h"
@@ -241,12 +241,6 @@ void terminate_after_stdin() {
   ::kill(::getpid(), SIGTERM);
 }
 
-// The pieces that logs are held in are of this size. Left alone, glibc takes them from its heap as
-// soon as the first one has been freed, and keeps a fifth more than is in use.
-constexpr int own_pages_bytes = 1 << 20;
-// What is free at the end of the heap is kept up to this: each large request would bring it back.
-constexpr int kept_heap_bytes = 16 << 20;
-
 // As many connections as the system allows: what shells allow at first is little.
 void raise_file_limit() {
   rlimit limit{};
@@ -256,8 +250,7 @@ void raise_file_limit() {
 }
 
 int serve(const ServeOptions& options) {
-  mallopt(M_MMAP_THRESHOLD, own_pages_bytes);
-  mallopt(M_TRIM_THRESHOLD, kept_heap_bytes);
+  tune_heap_for_logs();
   raise_file_limit();
   ServerSettings settings;
   Result<ClusterSettings> cluster = cluster_settings(options, settings);

@@ -1,7 +1,6 @@
 // `fencepost worker`: a fencing::Processor with the example's fold, until Ctrl-C.
 #include "tools/commands/worker.h"
 
-#include <sys/prctl.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -13,6 +12,7 @@
 #include "fencing/processor/settings.h"
 #include "tools/cli/cluster_command.h"
 #include "tools/cli/exit_code.h"
+#include "tools/process/this_process.h"
 #include "tools/scenario/parse/values.h"
 
 namespace fencepost::tools {
@@ -109,15 +109,8 @@ Result<fencing::ProcessorOptions> worker_options(const WorkerCommandOptions& opt
   };
 }
 
-// From now on the death of the parent is ours, a stopped process's as well. False: it has died
-// already.
-bool dies_with(int parent) {
-  prctl(PR_SET_PDEATHSIG, SIGKILL);
-  return getppid() == parent;
-}
-
 int run(const WorkerCommandOptions& options) {
-  if (options.parent > 0 && !dies_with(options.parent))
+  if (options.parent > 0 && !die_with_parent(options.parent))
     return report_error("worker", Error{ErrorKind::io, "process " + std::to_string(options.parent) +
                                                            " is not the parent"});
   Result<fencing::ProcessorOptions> processor = worker_options(options);

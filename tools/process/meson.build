@@ -4,5 +4,6 @@ process = declare_dependency(dependencies: [protocol],
     'child_process.cc',
     'process_tree.cc',
     'scratch_directory.cc',
+    'this_process.cc',
     'watchdog.cc',
   ), dependencies: [protocol], override_options: hardly_optimised))

@@ -9,7 +9,7 @@
 
 #include "protocol/base/text.h"
 
-namespace fencepost::check {
+namespace fencepost::tools {
 
 namespace {
 
@@ -68,4 +68,4 @@ std::int64_t available_memory_bytes() {
   return limit.empty() ? bytes : std::min(bytes, limit[0]);
 }
 
-}  // namespace fencepost::check
+}  // namespace fencepost::tools

@@ -7,7 +7,7 @@
 
 #include "protocol/base/time.h"
 
-namespace fencepost::check {
+namespace fencepost::tools {
 
 struct ThreadTimes {
   Duration running{};
@@ -28,4 +28,4 @@ std::int64_t available_memory_bytes();
 // Whether several threads per core want to run right now.
 bool is_machine_overloaded();
 
-}  // namespace fencepost::check
+}  // namespace fencepost::tools

@@ -1,12 +1,13 @@
 // A temporary directory that is removed however this process ends. A small shell process waits for
-// a pipe to close and then removes it, so no signal handler is needed.
+// its input to end and then removes it, so no signal handler is needed.
 #pragma once
 
 #include <filesystem>
 #include <memory>
 #include "protocol/base/result.h"
+#include "tools/process/child_process.h"
 
-namespace fencepost::kafka {
+namespace fencepost::tools {
 
 class ScratchDirectory {
  public:
@@ -21,12 +22,9 @@ class ScratchDirectory {
 
  private:
   ScratchDirectory() = default;
-  // Returns 0 or an errno.
-  int start_remover();
 
   std::filesystem::path path_;
-  int pipe_ = -1;
-  int remover_ = -1;
+  std::unique_ptr<ChildProcess> remover_;
 };
 
-}  // namespace fencepost::kafka
+}  // namespace fencepost::tools

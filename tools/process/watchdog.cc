@@ -1,25 +1,19 @@
 #include "tools/process/watchdog.h"
 
-#include <sys/prctl.h>
-#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <array>
 #include <csignal>
 #include <set>
 
 #include "tools/process/process_tree.h"
+#include "tools/process/this_process.h"
 
-namespace fencepost::check {
+namespace fencepost::tools {
 
 namespace {
 
-[[noreturn]] void watch_until_closed(int socket) {
-  setsid();
-  for (const int ignored : {SIGINT, SIGTERM, SIGHUP}) std::signal(ignored, SIG_IGN);
-  dup2(socket, STDIN_FILENO);
-  closefrom(STDOUT_FILENO);
+int watch_until_closed(std::string& /*output*/) {
   std::set<int> groups;
   for (int message = 0; read(STDIN_FILENO, &message, sizeof(message)) > 0;) {
     if (message > 0)
@@ -28,25 +22,21 @@ namespace {
       groups.erase(-message);
   }
   for (const int group : groups) kill(-group, SIGKILL);
-  _exit(0);
+  return 0;
 }
 
 }  // namespace
 
 Watchdog::Watchdog() {
   // The children of a wrapper script become ours when it dies, so that we can wait for them.
-  prctl(PR_SET_CHILD_SUBREAPER, 1);
+  adopt_orphans();
   std::signal(SIGCHLD, SIG_DFL);
   inherited_ = read_process_tree(getpid()).processes;
-  std::array<int, 2> ends{};
-  if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) return;
-  if (fork() == 0) watch_until_closed(ends[1]);
-  close(ends[1]);
-  socket_ = ends[0];
+  guard_ = std::make_unique<ChildProcess>(watch_until_closed, ChildRole::guard);
 }
 
 Watchdog::~Watchdog() {
-  close(socket_);
+  guard_.reset();
   std::set<int> spared;
   for (const int root : inherited_)
     if (root != getpid())
@@ -57,7 +47,7 @@ Watchdog::~Watchdog() {
 }
 
 void Watchdog::tell(int message) const {
-  send(socket_, &message, sizeof(message), MSG_NOSIGNAL);
+  guard_->write({reinterpret_cast<const char*>(&message), sizeof(message)});
 }
 
-}  // namespace fencepost::check
+}  // namespace fencepost::tools

@@ -1,10 +1,13 @@
 // Makes sure that no started process outlives this one. A forked watchdog kills the registered
-// process groups when its socket closes, which also happens after SIGKILL.
+// process groups when its input ends, which also happens after SIGKILL.
 #pragma once
 
+#include <memory>
 #include <vector>
 
-namespace fencepost::check {
+#include "tools/process/child_process.h"
+
+namespace fencepost::tools {
 
 class Watchdog {
  public:
@@ -22,8 +25,8 @@ class Watchdog {
  private:
   void tell(int message) const;
 
-  int socket_ = -1;
+  std::unique_ptr<ChildProcess> guard_;
   std::vector<int> inherited_;  // children of the shell that became this process; they are spared
 };
 
-}  // namespace fencepost::check
+}  // namespace fencepost::tools

@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <string>
 #include <vector>
-#include "tools/process/child_process.h"
 #include "tools/real_cluster/distribution.h"
+#include "tools/real_cluster/java_command.h"
 
 namespace fencepost::kafka {
 

@@ -2,6 +2,7 @@
 real_cluster_sources = files(
   'admin_channel.cc',
   'distribution.cc',
+  'java_command.cc',
   'kafka_world.cc',
   'launcher.cc',
   'local_cluster.cc',

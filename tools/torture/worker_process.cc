@@ -1,17 +1,12 @@
 #include "tools/torture/worker_process.h"
 
-#include <fcntl.h>
-#include <spawn.h>
-#include <sys/wait.h>
-#include <unistd.h>
-
-#include <cerrno>
 #include <csignal>
 #include <cstring>
 #include <fstream>
 #include <utility>
 
 #include "tools/cli/exit_code.h"
+#include "tools/process/this_process.h"
 
 namespace fencepost::tools {
 
@@ -33,34 +28,17 @@ WorkerProcess::WorkerProcess(std::vector<std::string> arguments, std::string log
                              std::string program)
     : arguments_(std::move(arguments)),
       log_file_(std::move(log_file)),
-      program_(program.empty() ? "/proc/self/exe" : std::move(program)) {}
+      program_(program.empty() ? own_program : std::move(program)) {}
 
 WorkerProcess::~WorkerProcess() {
   kill_and_wait();
 }
 
 Result<void> WorkerProcess::start() {
-  std::vector<char*> arguments;
-  for (std::string& argument : arguments_) arguments.push_back(argument.data());
-  arguments.push_back(nullptr);
-  posix_spawn_file_actions_t files;
-  posix_spawn_file_actions_init(&files);
-  posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-  posix_spawn_file_actions_addopen(&files, STDOUT_FILENO, log_file_.c_str(),
-                                   O_WRONLY | O_CREAT | O_APPEND, 0644);
-  posix_spawn_file_actions_adddup2(&files, STDOUT_FILENO, STDERR_FILENO);
-  // A worker that held the links of another would keep them open when the proxy closes them.
-  posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
-  // In a process group of its own: the Ctrl-C of a terminal is for whoever runs the torture.
-  posix_spawnattr_t attributes;
-  posix_spawnattr_init(&attributes);
-  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP);
-  const int failure =
-      posix_spawn(&process_, program_.c_str(), &files, &attributes, arguments.data(), environ);
-  posix_spawnattr_destroy(&attributes);
-  posix_spawn_file_actions_destroy(&files);
-  if (failure != 0) {
-    process_ = -1;
+  process_.emplace(Launch{
+      .command = arguments_, .log_file = log_file_, .appends_to_log = true, .program = program_});
+  if (const int failure = process_->start_error(); failure != 0) {
+    process_.reset();
     return Error{ErrorKind::io, std::string("cannot start a worker: ") + std::strerror(failure)};
   }
   is_asked_to_end_ = false;
@@ -68,41 +46,38 @@ Result<void> WorkerProcess::start() {
 }
 
 void WorkerProcess::send(int signal) {
-  if (process_ < 0) return;
-  kill(process_, signal);
+  if (!process_) return;
+  process_->send(signal);
   if (signal == SIGTERM) is_asked_to_end_ = true;
 }
 
 void WorkerProcess::kill_and_wait() {
-  if (process_ < 0) return;
-  kill(process_, SIGKILL);
-  int status = 0;
-  while (waitpid(process_, &status, 0) < 0 && errno == EINTR) continue;
-  const bool is_killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
-  if (!is_killed) note_end(status);
-  process_ = -1;
+  if (!process_) return;
+  process_->send(SIGKILL);
+  if (const ExitStatus status = process_->wait(); status.signal != SIGKILL) note_end(status);
+  process_.reset();
 }
 
 bool WorkerProcess::is_running() {
-  if (process_ < 0) return false;
-  int status = 0;
-  if (waitpid(process_, &status, WNOHANG) != process_) return true;
-  note_end(status);
-  process_ = -1;
+  if (!process_) return false;
+  const std::optional<ExitStatus> status = process_->status();
+  if (!status) return true;
+  note_end(*status);
+  process_.reset();
   return false;
 }
 
-void WorkerProcess::note_end(int status) {
+void WorkerProcess::note_end(ExitStatus status) {
   // Asked before it could listen for that.
-  if (is_asked_to_end_ && WIFSIGNALED(status) && WTERMSIG(status) == SIGTERM) return;
+  if (is_asked_to_end_ && status.signal == SIGTERM) return;
   // Cut off while it began.
-  if (WIFEXITED(status) && WEXITSTATUS(status) == exit_unreachable) return;
-  if (WIFEXITED(status) && WEXITSTATUS(status) == exit_not_held) refusal_ = reason_in(log_file_);
+  if (status.code == exit_unreachable) return;
+  if (status.code == exit_not_held) refusal_ = reason_in(log_file_);
   if (refusal_.has_value()) return;
-  if (WIFSIGNALED(status))
-    bad_end_ = std::string("ended by signal ") + strsignal(WTERMSIG(status));
-  else if (WEXITSTATUS(status) != 0)
-    bad_end_ = "ended with exit code " + std::to_string(WEXITSTATUS(status));
+  if (status.signal != 0)
+    bad_end_ = std::string("ended by signal ") + strsignal(status.signal);
+  else if (status.code != 0)
+    bad_end_ = "ended with exit code " + std::to_string(status.code);
   else if (!is_asked_to_end_)
     bad_end_ = "ended without being asked";
   else

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "protocol/base/result.h"
+#include "tools/process/child_process.h"
 
 namespace fencepost::tools {
 
@@ -32,12 +33,12 @@ class WorkerProcess {
   const std::optional<std::string>& refusal() const { return refusal_; }
 
  private:
-  void note_end(int status);
+  void note_end(ExitStatus status);
 
   std::vector<std::string> arguments_;
   std::string log_file_;
   std::string program_;
-  int process_ = -1;
+  std::optional<ChildProcess> process_;
   bool is_asked_to_end_ = false;
   std::optional<std::string> bad_end_;
   std::optional<std::string> refusal_;

@@ -2,9 +2,8 @@
 #include <catch2/catch.hpp>
 #include <fstream>
 #include "protocol/records/record_batch_layout.h"
-#include "tools/process/child_process.h"
-#include "tools/process/scratch_directory.h"
 #include "tools/real_cluster/distribution.h"
+#include "tools/real_cluster/java_command.h"
 #include "tools/real_cluster/log_files.h"
 
 namespace fencepost::kafka {

@@ -7,7 +7,6 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <vector>
 
 #include "protocol/base/result.h"
 #include "tools/process/process_tree.h"
@@ -15,12 +14,14 @@
 
 namespace fencepost::check {
 
-struct Launch {
-  std::vector<std::string> command;
-  std::map<std::string, std::string> environment;  // on top of ours
-  std::string log_file;                            // takes standard output and standard error
-  std::string input_file = "/dev/null";
-};
+using tools::available_cores;
+using tools::available_memory_bytes;
+using tools::is_machine_overloaded;
+using tools::Launch;
+using tools::ProcessTree;
+using tools::read_process_tree;
+using tools::ThreadTimes;
+using tools::Watchdog;
 
 struct Usage {
   ThreadTimes times;  // summed over all threads
@@ -31,7 +32,7 @@ class Process {
  public:
   // Errors: invalid_argument if the command cannot be executed; io if resources are exhausted.
   static Result<std::unique_ptr<Process>> start(Launch launch, const Watchdog& watchdog);
-  Process(int leader, const Watchdog& watchdog);
+  Process(std::unique_ptr<tools::ChildProcess> leader, const Watchdog& watchdog);
   // Kills what still runs, and waits for it.
   ~Process();
   Process(const Process&) = delete;
@@ -47,12 +48,11 @@ class Process {
 
  private:
   ProcessTree follow_descendants();
-  void reap(int wait_options);
+  void reap(bool waits);
 
-  int leader_;
+  std::unique_ptr<tools::ChildProcess> leader_;
   const Watchdog& watchdog_;
   std::set<int> groups_;
-  std::optional<int> exit_code_;
   std::map<int, ThreadTimes> threads_;
 };
 

@@ -21,10 +21,10 @@ NATIVE_ONLY = re.compile(
     r"|tools/course/grade/batch/|tools/simulation/(?!hosted_|simulated_world)"
     r"|tools/scenario/(kafka/|labs/|page/|explore/explore_table)"
 )
-# Only TLS and SASL functions may stay undefined. A simulated cluster never calls them.
-SECURITY_FUNCTION = re.compile(
+# Only TLS, SASL and process functions may stay undefined. The engine never calls them.
+NATIVE_FUNCTION = re.compile(
     r"^(ASN1|BIO|CRYPTO|ERR|EVP|HMAC|OPENSSL|PEM|PKCS5|RAND|SSL|TLS|X509|a2i)"
-    r"|client\d+(log_in|read_sasl_settings|read_tls_settings)"
+    r"|client\d+(log_in|read_sasl_settings|read_tls_settings)|tools\d+ChildProcess"
 )
 UNIT_BYTES_MAX = 230_000
 PRECOMPILED = """algorithm chrono deque functional map memory optional set span string unordered_map
@@ -114,5 +114,5 @@ def build_module(build: Path, jobs: int) -> None:
     write_ninja_file(build)
     subprocess.check_call(["ninja", "-C", build, f"-j{jobs}"])
     undefined = re.findall(r"missing function: (\w+)", (build / "module.js").read_text())
-    if needed := [name for name in undefined if not SECURITY_FUNCTION.search(name)]:
+    if needed := [name for name in undefined if not NATIVE_FUNCTION.search(name)]:
         raise ValueError(f"the engine calls functions that were not compiled: {', '.join(needed)}")

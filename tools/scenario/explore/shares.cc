@@ -1,28 +1,18 @@
 #include "tools/scenario/explore/shares.h"
 
-#include <sys/wait.h>
-#include <unistd.h>
-
 #include <array>
 #include <charconv>
+#include <list>
 #include <string_view>
-#include <vector>
 
 #include "protocol/base/check.h"
+#include "tools/process/child_process.h"
 
 namespace fencepost::scenario {
 
 namespace {
 
 // ---- what a process tells the one that started it: lines of words
-
-void write_all(int to, std::string_view text) {
-  while (!text.empty()) {
-    const ssize_t count = write(to, text.data(), text.size());
-    if (count <= 0) _exit(1);
-    text.remove_prefix(static_cast<std::size_t>(count));
-  }
-}
 
 std::string hexadecimal(std::uint64_t number) {
   std::array<char, 16> digits{};
@@ -36,7 +26,7 @@ std::uint64_t number_of(std::string_view text) {
   return number;
 }
 
-[[noreturn]] void tell(const Share& share, int to) {
+std::string lines_of_share(const Share& share) {
   std::string text;
   if (share.found)
     text += "found " + hexadecimal(static_cast<std::uint64_t>(share.found->faults)) + " " +
@@ -50,8 +40,7 @@ std::uint64_t number_of(std::string_view text) {
     text += "unmet " + hexadecimal(step) + " " + hexadecimal(count) + "\n";
   if (share.is_stopped) text += "stopped \n";
   text += "schedules " + hexadecimal(share.schedules) + "\n";
-  write_all(to, text);
-  _exit(0);
+  return text;
 }
 
 void take_line(Share& all, std::string_view line) {
@@ -75,31 +64,15 @@ void take_line(Share& all, std::string_view line) {
   all.take({static_cast<int>(number_of(rest.substr(0, end))), std::move(*schedule), {}});
 }
 
-struct Process {
-  int id = -1;
-  int from = -1;
-};
-
 // All that the process writes until it ends; false when it did not end well.
-bool collect(const Process& process, Share& all) {
-  std::string text;
-  std::array<char, 65536> piece{};
-  while (true) {
-    const ssize_t count = read(process.from, piece.data(), piece.size());
-    if (count < 0 && errno == EINTR) continue;
-    if (count <= 0) break;
-    text.append(piece.data(), static_cast<std::size_t>(count));
-  }
-  close(process.from);
-  int status = 0;
-  while (waitpid(process.id, &status, 0) < 0 && errno == EINTR) {
-  }
+bool collect(tools::ChildProcess& process, Share& all) {
+  const std::string text = process.read_to_end();
   for (std::size_t at = 0; at < text.size();) {
     const std::size_t end = text.find('\n', at);
     take_line(all, std::string_view(text).substr(at, end - at));
     at = end == std::string::npos ? text.size() : end + 1;
   }
-  return WIFEXITED(status) && WEXITSTATUS(status) == 0;
+  return process.wait().code == 0;
 }
 
 }  // namespace
@@ -110,23 +83,17 @@ void Share::take(Found other) {
 
 RoundResult share_out(int jobs, Share first, const std::function<Share(int job)>& share_of) {
   RoundResult result{std::move(first), ""};
-  std::vector<Process> processes;
-  for (int job = 0; job < jobs; ++job) {
-    std::array<int, 2> ends{};
-    if (pipe(ends.data()) != 0) break;
-    const int id = fork();
-    if (id == 0) {
-      close(ends[0]);
-      tell(share_of(job), ends[1]);
-    }
-    close(ends[1]);
-    if (id > 0) processes.push_back({id, ends[0]});
-    if (id < 0) close(ends[0]);
-  }
-  if (processes.size() != static_cast<std::size_t>(jobs))
-    result.failure = "not enough processes could be started";
-  for (const Process& process : processes)
-    if (!collect(process, result.all)) result.failure = "a process of the search ended early";
+  std::list<tools::ChildProcess> processes;
+  for (int job = 0; job < jobs; ++job)
+    processes.emplace_back([&](std::string& output) {
+      output = lines_of_share(share_of(job));
+      return 0;
+    });
+  for (tools::ChildProcess& process : processes)
+    if (process.start_error() != 0)
+      result.failure = "not enough processes could be started";
+    else if (!collect(process, result.all))
+      result.failure = "a process of the search ended early";
   return result;
 }
 

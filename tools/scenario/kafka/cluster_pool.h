@@ -6,7 +6,6 @@
 #include <optional>
 #include <string>
 #include <vector>
-#include "tools/process/scratch_directory.h"
 #include "tools/real_cluster/launcher.h"
 #include "tools/scenario/run/world_source.h"
 

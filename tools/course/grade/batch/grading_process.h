@@ -3,6 +3,7 @@
 
 #include "tools/course/grade/exercise.h"
 #include "tools/course/grade/verdict.h"
+#include "tools/process/child_process.h"
 
 namespace fencepost::grade {
 
@@ -14,25 +15,20 @@ struct Limits {
 
 class GradingProcess {
  public:
-  // Starts grading the file. The calling process must have only one thread.
+  // Starts grading the file. The calling process must have only one thread. The destructor kills
+  // a child that was not waited for.
   GradingProcess(const Exercise& exercise, const std::string& file, const Limits& limits);
-  GradingProcess(const GradingProcess&) = delete;
-  GradingProcess& operator=(const GradingProcess&) = delete;
-  // Kills a child that was not waited for.
-  ~GradingProcess();
 
   // Waits for the verdict in its JSON form; call it once. An error is never the student's fault:
   // the exercise is faulty, or no process could be started.
   Result<Json> wait();
 
  private:
-  int reap();
-  [[nodiscard]] std::string cause_of_death(int status) const;
+  [[nodiscard]] std::string cause_of_death(tools::ExitStatus status) const;
 
   Limits limits_;
   std::size_t score_max_;
-  int process_id_ = -1;
-  int output_ = -1;
+  tools::ChildProcess child_;
 };
 
 }  // namespace fencepost::grade
