@@ -98,7 +98,6 @@ tools_sources += files(
   'commands/serve.cc',
   'cli/topics.cc',
   'commands/torture.cc',
-  'torture/proxy.cc',
   'torture/topics.cc',
   'commands/txn.cc',
   'txn/commands.cc',

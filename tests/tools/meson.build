@@ -4,6 +4,7 @@ tools_tests = files(
   'conform_test.cc',
   'hanging_transactions_test.cc',
   'page_test.cc',
+  'proxy_test.cc',
   'scenario/defects_test.cc',
   'scenario/engine_test.cc',
   'scenario/explore_test.cc',

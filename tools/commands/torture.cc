@@ -18,9 +18,9 @@
 #include "tools/cli/cluster_command.h"
 #include "tools/cli/exit_code.h"
 #include "tools/cli/topics.h"
+#include "tools/faults/proxy.h"
 #include "tools/scenario/parse/values.h"
 #include "tools/torture/options.h"
-#include "tools/torture/proxy.h"
 #include "tools/torture/topics.h"
 #include "tools/torture/worker_process.h"
 

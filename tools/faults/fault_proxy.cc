@@ -1,10 +1,6 @@
 #include "tools/faults/fault_proxy.h"
-#include <asio/co_spawn.hpp>
-#include <asio/detached.hpp>
 #include <asio/executor_work_guard.hpp>
 #include <asio/post.hpp>
-#include <asio/redirect_error.hpp>
-#include <asio/use_awaitable.hpp>
 #include <future>
 
 namespace fencepost::kafka {
@@ -36,54 +32,28 @@ void FaultProxy::with_router(const std::function<void(FaultRouter&, Instant)>& a
 // A bound socket that does not listen keeps the kernel from handing out its port, and still lets a
 // server with SO_REUSEADDR listen there.
 Result<ListenerPorts> FaultProxy::add_route(const Route& route) {
-  Listener& listener =
-      listeners_.emplace_back(Listener{route, tcp::acceptor(io_), tcp::acceptor(io_)});
+  tcp::acceptor& reservation = reservations_.emplace_back(io_);
   asio::error_code error;
-  for (tcp::acceptor* it : {&listener.reservation, &listener.acceptor}) {
-    if (!error) it->open(tcp::v4(), error);
-    if (!error) it->bind({asio::ip::address_v4::loopback(), 0}, error);
-  }
-  if (!error) listener.reservation.set_option(tcp::acceptor::reuse_address(true), error);
-  if (!error) listener.acceptor.listen(tcp::acceptor::max_listen_connections, error);
+  reservation.open(tcp::v4(), error);
+  if (!error) reservation.bind({asio::ip::address_v4::loopback(), 0}, error);
+  if (!error) reservation.set_option(tcp::acceptor::reuse_address(true), error);
   if (error) return Error{ErrorKind::io, "cannot listen on loopback: " + error.message()};
-  const ListenerPorts ports{listener.reservation.local_endpoint().port(),
-                            listener.acceptor.local_endpoint().port()};
-  asio::co_spawn(io_, accept(listener), asio::detached);
-  return ports;
-}
-
-asio::awaitable<void> FaultProxy::accept(Listener& listener) {
-  asio::error_code error;
-  auto token = asio::redirect_error(asio::use_awaitable, error);
-  const tcp::endpoint target = listener.reservation.local_endpoint();
-  while (true) {
-    tcp::socket sender = co_await listener.acceptor.async_accept(token);
-    if (error) continue;
-    tcp::socket server(io_);
-    co_await server.async_connect(target, token);
-    if (error) continue;
-    const std::uint64_t connection = router_.connect(listener.route);
-    Sockets& sockets = sockets_[connection];
-    sockets.sender = std::make_shared<FrameSocket>(std::move(sender));
-    sockets.server = std::make_shared<FrameSocket>(std::move(server));
-    start_reading(*sockets.sender, connection, true);
-    start_reading(*sockets.server, connection, false);
-  }
-}
-
-void FaultProxy::start_reading(FrameSocket& socket, std::uint64_t connection, bool is_request) {
-  socket.start([this, connection, is_request](SharedBytes frame) {
-    router_.receive({connection, is_request, std::move(frame)}, clock_.now());
+  const client::Address server{"127.0.0.1", reservation.local_endpoint().port()};
+  const auto on_connect = [this, route] { return router_.connect(route); };
+  const auto on_packet = [this](Packet packet) {
+    router_.receive(std::move(packet), clock_.now());
     write_due();
+  };
+  Result<client::Address> front = server;
+  with_router([&](FaultRouter&, Instant) {
+    front = proxy_.listen({on_connect, on_packet}, server);
   });
+  if (!front) return front.error();
+  return ListenerPorts{server.port, front->port};
 }
 
 void FaultProxy::write_due() {
-  for (const Packet& packet : router_.take_due(clock_.now())) {
-    const Sockets& sockets = sockets_.at(packet.connection);
-    (packet.is_request ? sockets.server : sockets.sender)->send(packet.frame);
-    if (packet.is_request && packet.frame.empty()) sockets_.erase(packet.connection);
-  }
+  for (Packet& packet : router_.take_due(clock_.now())) proxy_.send(std::move(packet));
   const std::optional<Instant> next = router_.next_deadline();
   if (!next) return;
   timer_.expires_after(*next - clock_.now());

@@ -1,5 +1,6 @@
-// The loopback proxy in front of every listener of a real cluster. It has its own thread, so that
-// brokers keep their sessions while the main thread starts a process or blocks on its output.
+// Runs a Proxy with a FaultRouter in front of every listener of a real cluster. It has its own
+// thread, so that brokers keep their sessions while the main thread starts a process or blocks on
+// its output.
 #pragma once
 
 #include <asio/io_context.hpp>
@@ -7,12 +8,10 @@
 #include <asio/steady_timer.hpp>
 #include <functional>
 #include <list>
-#include <map>
-#include <memory>
 #include <thread>
 #include "client/system_clock.h"
 #include "tools/faults/fault_router.h"
-#include "tools/faults/frame_socket.h"
+#include "tools/faults/proxy.h"
 
 namespace fencepost::kafka {
 
@@ -32,24 +31,14 @@ class FaultProxy {
   void with_router(const std::function<void(FaultRouter&, Instant now)>& action);
 
  private:
-  struct Listener {
-    Route route;
-    asio::ip::tcp::acceptor reservation, acceptor;
-  };
-  struct Sockets {
-    std::shared_ptr<FrameSocket> sender, server;
-  };
-
-  asio::awaitable<void> accept(Listener& listener);
-  void start_reading(FrameSocket& socket, std::uint64_t connection, bool is_request);
   void write_due();
 
   client::SystemClock clock_;
   FaultRouter router_;
   asio::io_context io_;
   asio::steady_timer timer_{io_};
-  std::list<Listener> listeners_;
-  std::map<std::uint64_t, Sockets> sockets_;
+  std::list<asio::ip::tcp::acceptor> reservations_;
+  tools::Proxy proxy_{io_.get_executor()};
   std::thread thread_;
 };
 

@@ -10,19 +10,16 @@
 #include "minibroker/faults/fault_plan.h"
 #include "minibroker/faults/links.h"
 #include "protocol/messages/metadata.h"
+#include "tools/faults/packet.h"
 
 namespace fencepost::kafka {
+
+using tools::Packet;
 
 // One listener of a node.
 struct Route {
   minibroker::sim::Party server;
   bool is_internal = false;  // only brokers connect to it
-};
-
-struct Packet {
-  std::uint64_t connection = 0;
-  bool is_request = true;
-  SharedBytes frame = {};  // empty: the sender has closed the connection
 };
 
 // As in the simulation, later requests overtake a held one, and a held request is delivered even if

@@ -1,5 +1,6 @@
 # The TCP fault proxy.
-faults_dependencies = [client, minibroker, dependency('threads')]
+faults_dependencies = [client, minibroker_server, dependency('threads')]
 faults = declare_dependency(dependencies: faults_dependencies,
-  link_with: static_library('faults', 'fault_proxy.cc', 'fault_router.cc', 'frame_socket.cc',
+  link_with: static_library('faults', 'fault_proxy.cc', 'fault_router.cc', 'proxy.cc',
+    'socks5_server.cc',
     dependencies: faults_dependencies, override_options: hardly_optimised))

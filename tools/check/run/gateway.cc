@@ -1,19 +1,14 @@
 #include "tools/check/run/gateway.h"
 
-#include <asio/write.hpp>
 #include <deque>
 
 #include "minibroker/handlers/error_answers.h"
-#include "minibroker/server/frame_reader.h"
 
 namespace fencepost::check {
-
-using asio::ip::tcp;
 
 namespace {
 
 constexpr const char* loopback_host = "127.0.0.1";
-constexpr std::size_t request_bytes_max = std::size_t{100} << 20;
 
 std::string listener_name(Slot slot) {
   return slot == Slot::a ? minibroker::security::plaintext_listener : "SECOND";
@@ -27,39 +22,28 @@ minibroker::ClusterSettings starting_at(minibroker::ClusterSettings settings, In
 }  // namespace
 
 struct Gateway::Link {
-  enum class Stage { idle, before, in_cluster, after, writing, closed };
+  enum class Stage { idle, before, in_cluster, after, closed };
 
-  Link(tcp::socket accepted, const Listener& from, minibroker::ConnectionId connection)
-      : socket(std::move(accepted)), slot(from.slot), broker(from.broker), id(connection) {}
-
-  tcp::socket socket;
   Slot slot;
   int broker;
   minibroker::ConnectionId id;
-  minibroker::server::FrameReader reader{request_bytes_max};
-  std::deque<SharedBytes> queued;
+  std::deque<SharedBytes> queued = {};
   Stage stage = Stage::idle;
-  SharedEntry current;
-  SharedBytes response;
-  std::array<std::uint8_t, 4> response_length{};
+  SharedEntry current = {};
+  SharedBytes response = {};
+
+  [[nodiscard]] std::uint64_t number() const { return static_cast<std::uint64_t>(id); }
 };
 
 Gateway::Gateway(minibroker::ClusterSettings settings, Hooks hooks)
     : cluster_(starting_at(std::move(settings), clock_.now())), hooks_(std::move(hooks)) {
   names_.topic = cluster_.names(1).topic;
-  const tcp::endpoint any_port(asio::ip::address_v4::loopback(), 0);
   for (const Slot slot : {Slot::a, Slot::b})
-    for (const int broker : cluster_.broker_ids()) {
-      listeners_.push_back({slot, broker, tcp::acceptor(context_, any_port, false)});
-      const int port = listeners_.back().acceptor.local_endpoint().port();
-      cluster_.set_advertised(broker, loopback_host, port, listener_name(slot));
-      accept(listeners_.back());
-    }
+    for (const int broker : cluster_.broker_ids()) listen(slot, broker);
 }
 
 std::string Gateway::bootstrap(Slot slot) const {
-  const auto listener = std::ranges::find(listeners_, slot, &Listener::slot);
-  return loopback_host + (":" + std::to_string(listener->acceptor.local_endpoint().port()));
+  return bootstraps_.at(slot);
 }
 
 void Gateway::assign(Slot slot, std::string process) {
@@ -113,54 +97,33 @@ std::optional<SharedBytes> Gateway::call(int broker, SharedBytes request) {
   return output.frame.flatten();
 }
 
-void Gateway::accept(Listener& listener) {
-  listener.acceptor.async_accept([this, &listener](std::error_code error, tcp::socket socket) {
-    if (error) throw std::system_error(error, "accept");
-    accept(listener);
-    if (processes_[listener.slot].empty()) return;
-    socket.set_option(tcp::no_delay(true), error);
-    const minibroker::ConnectionId id = cluster_.connect(
-        listener.broker, minibroker::security::Origin{.listener = listener_name(listener.slot)});
-    read(links_[id] = std::make_shared<Link>(std::move(socket), listener, id));
-  });
+void Gateway::listen(Slot slot, int broker) {
+  const Result<client::Address> address =
+      proxy_.listen({[this, slot, broker] { return admit(slot, broker); },
+                     [this](tools::Packet packet) { receive(std::move(packet)); },
+                     [](std::error_code error) { throw std::system_error(error, "accept"); }});
+  if (!address) throw std::system_error(make_error_code(std::errc::io_error), address.error().text);
+  cluster_.set_advertised(broker, address->host, address->port, listener_name(slot));
+  bootstraps_.try_emplace(slot, address->host + ":" + std::to_string(address->port));
 }
 
-void Gateway::read(const SharedLink& link) {
-  const auto on_bytes = [this, link](std::error_code error, std::size_t count) {
-    if (error || link->stage == Link::Stage::closed) {
-      while (advance(link)) continue;  // a client may send its last requests and close at once
-      return close(*link);
-    }
-    link->reader.commit(count);
-    while (true) {
-      const Result<std::optional<SharedBytes>> next = link->reader.next();
-      if (!next) return close(*link);
-      const std::optional<SharedBytes>& frame = *next;
-      if (!frame) return read(link);
-      link->queued.push_back(*frame);
-    }
-  };
-  const std::span<std::uint8_t> space = link->reader.space();
-  link->socket.async_read_some(asio::buffer(space.data(), space.size()), on_bytes);
+std::optional<std::uint64_t> Gateway::admit(Slot slot, int broker) {
+  if (processes_[slot].empty()) return std::nullopt;
+  const minibroker::ConnectionId id =
+      cluster_.connect(broker, minibroker::security::Origin{.listener = listener_name(slot)});
+  return (links_[id] = std::make_shared<Link>(Link{slot, broker, id}))->number();
 }
 
-void Gateway::write(const SharedLink& link) {
-  link->stage = Link::Stage::writing;
-  link->current.reset();
-  store_big_endian(link->response_length.data(), static_cast<std::int32_t>(link->response.size()));
-  const std::array<asio::const_buffer, 2> pieces{
-      asio::buffer(link->response_length),
-      asio::buffer(link->response.data(), link->response.size())};
-  asio::async_write(link->socket, pieces, [this, link](std::error_code error, std::size_t) {
-    if (error) close(*link);
-    if (link->stage == Link::Stage::writing) link->stage = Link::Stage::idle;
-  });
+void Gateway::receive(tools::Packet packet) {
+  const SharedLink link = links_.at(static_cast<minibroker::ConnectionId>(packet.connection));
+  if (!packet.frame.empty()) return link->queued.push_back(std::move(packet.frame));
+  while (advance(link)) continue;  // a client may send its last requests and close at once
+  close(*link);
 }
 
 void Gateway::close(Link& link) {
   const Link::Stage stage = std::exchange(link.stage, Link::Stage::closed);
-  std::error_code ignored;
-  link.socket.close(ignored);
+  proxy_.close(link.number());
   cluster_.disconnect(link.id);
   const SharedEntry entry = std::exchange(link.current, nullptr);
   if (!entry) return;
@@ -174,7 +137,7 @@ bool Gateway::advance(const SharedLink& link) {
   SharedEntry& entry = link->current;
   switch (link->stage) {
     case Link::Stage::idle:
-      if (link->queued.empty()) return false;
+      if (link->queued.empty() || proxy_.has_unsent_response(link->number())) return false;
       entry = std::make_shared<Entry>();
       entry->process = processes_[link->slot];
       entry->slot = link->slot;
@@ -192,10 +155,12 @@ bool Gateway::advance(const SharedLink& link) {
       if (link->stage == Link::Stage::idle) hooks_.on_outcome(std::exchange(entry, nullptr));
       return true;
     case Link::Stage::after:
-      if (!hooks_.holds(entry, Phase::after)) write(link);
+      if (hooks_.holds(entry, Phase::after)) return false;
+      proxy_.send({link->number(), false, std::move(link->response)});
+      link->stage = Link::Stage::idle;
+      entry.reset();
       return false;
     case Link::Stage::in_cluster:
-    case Link::Stage::writing:
     case Link::Stage::closed:
       break;
   }

@@ -1,17 +1,16 @@
-// Connects the program to a cluster over loopback TCP, and can hold any request before or after it
+// Connects the program to a cluster through a Proxy, and can hold any request before or after it
 // takes effect. Like a broker, it handles one request per connection at a time.
 #pragma once
 
 #include <asio/io_context.hpp>
-#include <asio/ip/tcp.hpp>
 #include <functional>
-#include <list>
 #include <map>
 
 #include "minibroker/cluster.h"
 #include "minibroker/server/wall_clock.h"
 #include "tools/check/plan/fault.h"
 #include "tools/check/run/history.h"
+#include "tools/faults/proxy.h"
 
 namespace fencepost::check {
 
@@ -47,17 +46,12 @@ class Gateway {
   std::optional<SharedBytes> call(int broker, SharedBytes request);
 
  private:
-  struct Listener {
-    Slot slot;
-    int broker;
-    asio::ip::tcp::acceptor acceptor;
-  };
   struct Link;
   using SharedLink = std::shared_ptr<Link>;
 
-  void accept(Listener& listener);
-  void read(const SharedLink& link);
-  void write(const SharedLink& link);
+  void listen(Slot slot, int broker);
+  std::optional<std::uint64_t> admit(Slot slot, int broker);
+  void receive(tools::Packet packet);
   void close(Link& link);
   bool advance(const SharedLink& link);
   void take_response(Link& link, const Frame& response);
@@ -68,7 +62,8 @@ class Gateway {
   minibroker::Cluster cluster_;
   minibroker::NamesByNumber names_;
   Hooks hooks_;
-  std::list<Listener> listeners_;
+  tools::Proxy proxy_{context_.get_executor()};
+  std::map<Slot, std::string> bootstraps_;
   std::map<Slot, std::string> processes_;
   std::map<minibroker::ConnectionId, SharedLink> links_;
   std::map<minibroker::ConnectionId, minibroker::Output> own_responses_;
