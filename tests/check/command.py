@@ -62,6 +62,12 @@ def case_usage() -> None:
     assert "cannot run ./nothing" in check("", ["./nothing"], 2)
 
 
+def case_fault_names() -> None:
+    listed = check("--list --only lose_reply:* --skip lose_reply:Produce", WORKER, 0)
+    assert "disconnect:after:EndTxn" in listed and "disconnect:before" not in listed, listed
+    assert "disconnect:after:Produce" not in listed, listed
+
+
 def case_never_connected() -> None:
     text = check("--junit never.xml", ["sh", "-c", 'echo "$0 $1"; exit 4', "[1,2]", "{bootstrap}"], 3)
     assert "never connected: it exits with code 4: [1,2] 127.0.0.1:" in text, text

@@ -9,6 +9,7 @@
 #include "tools/check/plan/plan.h"
 #include "tools/check/plan/record_lines.h"
 #include "tools/cli/scalars.h"
+#include "tools/faults/vocabulary.h"
 #include "tools/scenario/parse/settings.h"
 
 namespace fencepost::check {
@@ -96,9 +97,11 @@ Result<Options> parse_options(const Arguments& arguments) {
   if (options.timeout <= Duration()) return invalid_argument("--timeout must be longer than 0s");
   for (const auto& [option, list] :
        {std::pair("--only", &options.only), std::pair("--skip", &options.skip)})
-    for (const std::string& name : *list)
+    for (std::string& name : *list) {
+      name = tools::as_trial_name(name);
       if (const Result<Faults> faults = parse_faults(name); !faults && !is_trial_pattern(name))
         return option_error(option, name, faults.error());
+    }
   const auto* comparison = std::ranges::find(comparison_names, arguments.comparison);
   if (comparison == comparison_names.end())
     return invalid_argument("--compare must be one of " + join(comparison_names, ", "));

@@ -246,7 +246,8 @@ class VariantRun {
   bool holds_in_cluster(const std::string& name) const { return cluster_holds_.count(name) != 0; }
 
   bool change_cluster(const Step& step, StepReport& report) {
-    if (step.verb->name == "hold") cluster_holds_.insert(step.arguments.text("as").value_or(""));
+    if (step.verb->name == "hold" || step.verb->name == "hold_reply")
+      cluster_holds_.insert(step.arguments.text("as").value_or(""));
     const ClusterStepResult result = perform_cluster_step(faults(), step);
     report.remark = result.remark;
     if (result.planned) planned_.emplace_back(report.number, *result.planned);

@@ -32,3 +32,10 @@ steps:
   - {A.describe_transactions: t, expect: {state: PrepareCommit}}
   - release: marker
   - {A.describe_transactions: t, expect: {state: CompleteCommit}}
+  - error: {api: Produce, error: INVALID_RECORD}
+  - {N.produce: {to: a-0, key: k, value: rejected}, expect: INVALID_RECORD}
+  - hold_reply: {api: Produce, as: response}
+  - {N.produce: {to: b-0, key: k, value: unconfirmed}, as: confirming}
+  - {S.read: b-0, expect: {records: [k=other, k=v, k=unconfirmed]}}
+  - release: response
+  - await: confirming

@@ -12,7 +12,7 @@ from libraries import LIBRARIES, fetch_sources, link_headers
 
 WANTED = re.compile(
     r"(protocol/|client/|fencing/|minibroker/|tools/(scenario|simulation|course/(grade|engine))/"
-    r"|tools/cli/scalars|tools/real_cluster/real_world).*\.cc$"
+    r"|tools/cli/scalars|tools/faults/vocabulary|tools/real_cluster/real_world).*\.cc$"
 )
 # These need sockets, threads, processes or OpenSSL.
 NATIVE_ONLY = re.compile(

@@ -210,7 +210,8 @@ class StepChecker {
 
   // What a later step can await or release.
   static std::optional<std::string> name_given_by(const Step& step) {
-    if (step.verb->name == "hold") return step.arguments.text("as");
+    if (step.verb->name == "hold" || step.verb->name == "hold_reply")
+      return step.arguments.text("as");
     return step.as ? step.as : step.hold;
   }
 

@@ -8,6 +8,7 @@
 #include "minibroker/controller/election_words.h"
 #include "minibroker/handlers/error_answers.h"
 #include "protocol/error_code.h"
+#include "tools/faults/vocabulary.h"
 #include "tools/scenario/parse/words.h"
 #include "tools/scenario/run/simulated_faults.h"
 
@@ -22,42 +23,32 @@ using minibroker::sim::FaultRule;
 using minibroker::sim::parse_party;
 using minibroker::sim::Unsynced;
 
-struct RuleVerb {
-  std::string_view verb;
-  FaultAction action;
-  std::string_view remark;
-};
-
-constexpr std::array rule_verbs{
-    RuleVerb{"hold", FaultAction::hold, "from now on"},
-    RuleVerb{"lose_reply", FaultAction::lose_reply, "its answer will be lost"},
-    RuleVerb{"drop", FaultAction::drop, "it will be lost"},
-    RuleVerb{"delay", FaultAction::delay, "it will be late"},
-    RuleVerb{"duplicate", FaultAction::duplicate, "it will arrive twice"},
-    RuleVerb{"reorder", FaultAction::reorder, "the next one will overtake it"},
-    RuleVerb{"close", FaultAction::close, "the connection will close instead"},
-    RuleVerb{"answer_with", FaultAction::error, "the error will be its answer"},
+// In the order of FaultAction.
+constexpr std::array<std::string_view, 9> rule_remarks{
+    "from now on",
+    "it will be lost",
+    "its answer will be lost",
+    "from now on",
+    "it will be late",
+    "it will arrive twice",
+    "the next one will overtake it",
+    "the error will be its answer",
+    "the connection will close instead",
 };
 
 constexpr std::array<std::string_view, 12> node_verbs{
     "crash",    "crash_at",  "restart", "pause", "resume", "sync",
     "truncate", "partition", "slow",    "heal",  "elect",  "move_coordinator"};
 
-const RuleVerb* find_rule(const VerbSpec& verb) {
-  const auto at = std::find_if(rule_verbs.begin(), rule_verbs.end(),
-                               [&](const RuleVerb& it) { return it.verb == verb.name; });
-  return at == rule_verbs.end() ? nullptr : &*at;
-}
-
 std::optional<int> number(const Arguments& arguments, const std::string& name) {
   const auto value = arguments.integer(name);
   return value ? std::optional(static_cast<int>(*value)) : std::nullopt;
 }
 
-ClusterStepResult add_rule(FaultTarget& cluster, const Step& step, const RuleVerb& verb) {
+ClusterStepResult add_rule(FaultTarget& cluster, const Step& step, FaultAction action) {
   const Arguments& arguments = step.arguments;
   FaultRule rule;
-  rule.action = verb.action;
+  rule.action = action;
   if (arguments.boolean("reply").value_or(false)) rule.action = FaultAction::hold_reply;
   rule.name = arguments.text("as").value_or("");
   rule.api_key = protocol::find_api(arguments.text("api").value_or(""))->key;
@@ -69,7 +60,8 @@ ClusterStepResult add_rule(FaultTarget& cluster, const Step& step, const RuleVer
   rule.count = number(arguments, "count").value_or(1);
   rule.delay = arguments.duration("by").value_or(Duration{});
   if (const auto name = arguments.text("error")) rule.error = *protocol::parse_error_code(*name);
-  return {std::string(verb.remark), "", PlannedFault{cluster.add_rule(std::move(rule))}};
+  return {std::string(rule_remarks.at(static_cast<std::size_t>(action))), "",
+          PlannedFault{cluster.add_rule(std::move(rule))}};
 }
 
 // ---- links
@@ -185,13 +177,14 @@ void check_aims(const Scenario& scenario, int brokers, const Step& step, Mistake
 
 bool is_cluster_step(const VerbSpec& verb) {
   if (verb.kind != VerbKind::world) return false;
-  return find_rule(verb) != nullptr ||
+  return tools::find_message_fault(verb.name).has_value() ||
          std::find(node_verbs.begin(), node_verbs.end(), verb.name) != node_verbs.end();
 }
 
 ClusterStepResult perform_cluster_step(FaultTarget& cluster, const Step& step) {
   const std::string_view verb = step.verb->name;
-  if (const RuleVerb* rule = find_rule(*step.verb)) return add_rule(cluster, step, *rule);
+  if (const auto action = tools::find_message_fault(step.verb->name))
+    return add_rule(cluster, step, *action);
   if (verb == "crash_at") return plan_crash(cluster, step.arguments);
   if (verb == "partition" || verb == "slow" || verb == "heal") return change_links(cluster, step);
   if (verb == "elect" || verb == "move_coordinator") return elect(cluster, step);
@@ -208,16 +201,17 @@ bool has_never_happened(Cluster& cluster, const PlannedFault& fault) {
 }
 
 void check_cluster_step(const Scenario& scenario, const Step& step, Mistakes& mistakes) {
+  const bool is_error = tools::find_message_fault(step.verb->name) == FaultAction::error;
   if (const auto name = step.arguments.text("api")) {
     const protocol::Api* api = protocol::find_api(*name);
     std::vector<std::string> names;
     for (const protocol::Api& it : protocol::apis()) names.emplace_back(it.name);
     if (api == nullptr)
       mistakes.add(step.place, "no API is called '" + *name + "'" + suggestion(*name, names));
-    else if (step.verb->name == "answer_with" && !minibroker::can_answer_with_error(api->key))
+    else if (is_error && !minibroker::can_answer_with_error(api->key))
       mistakes.add(step.place, "an answer of " + *name + " has no place for one error");
   }
-  const auto error = step.verb->name == "answer_with" ? step.arguments.text("error") : std::nullopt;
+  const auto error = is_error ? step.arguments.text("error") : std::nullopt;
   if (error && !protocol::parse_error_code(*error)) {
     std::vector<std::string> names;
     for (const protocol::ErrorCodeInfo& info : protocol::error_codes())

@@ -28,10 +28,13 @@ constexpr auto rule_broker =
 constexpr auto rule_from =
     ArgumentSpec{"from_broker", int32, "only requests of this broker"}.by_default("any");
 constexpr auto rule_count = ArgumentSpec{"count", int32, "how many"}.by_default("1");
+constexpr ArgumentSpec hold_name{"as", text, "the name for release", true};
+constexpr auto hold_count =
+    ArgumentSpec{"count", int32, "how many, or -1 for all until released"}.by_default("1");
 
 constexpr std::array hold_arguments{
     rule_api,
-    ArgumentSpec{"as", text, "the name for release", true},
+    hold_name,
     rule_topic,
     rule_id,
     rule_actor,
@@ -39,7 +42,9 @@ constexpr std::array hold_arguments{
     rule_from,
     ArgumentSpec{"reply", boolean, "true: hold the answer instead of the request"}.by_default(
         "false"),
-    ArgumentSpec{"count", int32, "how many, or -1 for all until released"}.by_default("1")};
+    hold_count};
+constexpr std::array hold_reply_arguments{rule_api,   hold_name,   rule_topic, rule_id,
+                                          rule_actor, rule_broker, rule_from,  hold_count};
 constexpr std::array rule_arguments{rule_api,    rule_topic, rule_id,   rule_actor,
                                     rule_broker, rule_from,  rule_count};
 constexpr std::array error_arguments{rule_api,   ArgumentSpec{"error", text, "Kafka's name", true},
@@ -119,13 +124,15 @@ constexpr std::array table{
              name_arguments,
              {}},
     rule("hold", "holds messages of brokers or clients", hold_arguments),
+    rule("hold_reply", "lets requests take effect and holds the response", hold_reply_arguments),
     rule("lose_reply", "lets requests take effect and loses the answer", rule_arguments),
     rule("drop", "loses requests; the connection stays", rule_arguments),
     rule("delay", "lets requests arrive later", delay_arguments),
     rule("duplicate", "lets requests arrive twice; one answer is lost", rule_arguments),
     rule("reorder", "lets a request arrive after the next that fits", rule_arguments),
     rule("close", "closes the connection instead of delivering the request", rule_arguments),
-    rule("answer_with", "answers with an error instead of the broker", error_arguments),
+    rule("error", "responds with an error instead of the broker", error_arguments),
+    rule("answer_with", "another name for `error`", error_arguments),
 
     node("crash", "a broker dies; its disk stays", crash_arguments, "broker"),
     node("crash_at", "a broker dies at a named moment of its work", crash_at_arguments, "point"),
