@@ -36,6 +36,16 @@ Error not_found(const std::string& what, ErrorCode code) {
   return error;
 }
 
+std::string missing_coordinator_text(CoordinatorType type, const std::string& key,
+                                     const std::string& problem) {
+  const bool is_group = type == CoordinatorType::group;
+  std::string text = std::string("cannot find the coordinator of ") +
+                     (is_group ? "group " : "transactional.id ") + key + ", retrying: " + problem;
+  if (problem != to_string(ErrorCode::coordinator_not_available)) return text;
+  return text + "; check that enough brokers are up for " +
+         (is_group ? "offsets.topic" : "transaction.state.log") + ".replication.factor";
+}
+
 // Of who was on the way to a broker when close() came.
 Error closed_meanwhile() {
   return Error{ErrorKind::closed, "the cluster client was closed"};
@@ -108,22 +118,43 @@ void ClusterClient::close() {
   own_connections_.clear();
 }
 
+void ClusterClient::interrupt() {
+  close();
+  for (const auto& it : std::exchange(interruptions_, {}))
+    if (const Interruption interruption = it.lock(); interruption && *interruption)
+      (*interruption)();
+}
+
+Interruption ClusterClient::new_interruption() {
+  if (interruptions_.size() == interruptions_.capacity())
+    std::erase_if(interruptions_, [](const auto& it) { return it.expired(); });
+  Interruption interruption = std::make_shared<std::function<void()>>();
+  interruptions_.push_back(interruption);
+  return interruption;
+}
+
 asio::awaitable<void> ClusterClient::back_off(Duration* backoff) {
   const Instant until = clock_.now() + *backoff;
   *backoff = std::min(*backoff * 2, lookup_backoff_max);
-  co_await clock_.sleep_until(until);
+  Event interrupted(co_await asio::this_coro::executor);
+  const Interruption interruption = new_interruption();
+  *interruption = [&interrupted] { interrupted.set(); };
+  co_await wait_until(interrupted, clock_, until);
 }
 
 Task<std::shared_ptr<Connection>> ClusterClient::open(Address address) {
   const int closings = closings_;
-  Result<std::shared_ptr<Connection>> opened = co_await Connection::open(
-      transport_, clock_, address.host, address.port, options_.connection);
+  const Interruption interruption = new_interruption();
+  Result<std::shared_ptr<Connection>> opened = co_await Connection::open_interruptibly(
+      transport_, clock_, address.host, address.port, options_.connection, interruption);
   if (closings != closings_) co_return closed_meanwhile();
   if (!opened) {
     try_last(to_string(address));
     co_return opened;
   }
-  const Connection& broker = *opened.value();
+  Connection& broker = *opened.value();
+  broker.set_throttle_handler(
+      [this, name = broker.address()](Duration time) { note_throttling(name, time); });
   if (broker.features_epoch() >= features_epoch_) {
     features_epoch_ = broker.features_epoch();
     transaction_version_ = broker.feature_level("transaction.version");
@@ -212,9 +243,10 @@ Task<std::shared_ptr<Connection>> ClusterClient::any_connection(CallOptions opti
 
 bool ClusterClient::remember(const protocol::MetadataResponse& metadata, bool has_epochs) {
   bool is_news = true;
-  brokers_.clear();
+  const std::map<std::int32_t, Address> brokers_before = std::exchange(brokers_, {});
   for (const auto& broker : metadata.brokers)
     brokers_[broker.node_id] = Address{broker.host, broker.port};
+  if (brokers_ != brokers_before) ++leader_changes_;
   for (const auto& answer : metadata.topics) {
     if (!answer.name.has_value()) continue;
     Topic& topic = topics_[*answer.name];
@@ -234,13 +266,14 @@ bool ClusterClient::remember(const protocol::MetadataResponse& metadata, bool ha
           !topic.id.is_zero() && topic.id == before.id && leads.epoch >= 0 && leads.epoch < epoch;
       if (is_older) leads = {node, epoch};
       if (is_doubted && leads.node == node && leads.epoch == epoch) is_news = false;
+      if (leads.node != node || leads.epoch != epoch) ++leader_changes_;
     }
+    if (topic.id != before.id || topic.leaders.size() != before.leaders.size()) ++leader_changes_;
   }
   return is_news;
 }
 
-Task<protocol::MetadataResponse> ClusterClient::refresh_metadata(
-    std::optional<std::vector<std::string>> topics) {
+Task<protocol::MetadataResponse> ClusterClient::ask_for_metadata(TopicNames topics) {
   protocol::MetadataRequest request;
   request.allow_auto_topic_creation = false;
   if (!topics.has_value()) request.topics = std::nullopt;
@@ -290,8 +323,10 @@ void ClusterClient::confirm_leader(const TopicPartition& partition, const Connec
   const auto known = topic->second.leaders.find(partition.partition);
   if (known == topic->second.leaders.end() || known->second.epoch < 0) return;
   for (const auto& [node, address] : brokers_)
-    if (epoch > known->second.epoch && to_string(address) == broker.address())
+    if (epoch > known->second.epoch && to_string(address) == broker.address()) {
       known->second = {node, epoch};
+      ++leader_changes_;
+    }
 }
 
 void ClusterClient::doubt_leader(const TopicPartition& partition) {
@@ -334,13 +369,14 @@ bool ClusterClient::has_hung_up(const Address& address, Purpose purpose) const {
 Task<Leader> ClusterClient::find_leader(TopicPartition partition, CallOptions options) {
   if (options.fresh_lookup) doubt_leader(partition);
   const int closings = closings_;
-  const Instant deadline = clock_.now() + options_.connection.request_timeout;
+  const Instant begin = clock_.now();
+  const Instant deadline = begin + options_.connection.request_timeout;
   Duration backoff = options_.lookup_backoff;
   while (closings == closings_) {
     const std::optional<Leader> leader = known_leader(partition);
     if (leader.has_value()) co_return *leader;
     std::vector<std::string> topics(1, partition.topic);
-    Result<protocol::MetadataResponse> metadata = co_await refresh_metadata(std::move(topics));
+    Result<SharedMetadata> metadata = co_await share_metadata(std::move(topics));
     if (!metadata && !is_worth_asking_again(metadata.error())) co_return metadata.error();
     if (known_leader(partition).has_value()) continue;
     const bool is_over = clock_.now() >= deadline;
@@ -350,6 +386,10 @@ Task<Leader> ClusterClient::find_leader(TopicPartition partition, CallOptions op
     if (is_over)
       co_return Error{ErrorKind::cannot_connect,
                       "no leader of " + to_string(partition) + ": " + metadata.error().text};
+    if (closings != closings_) break;
+    warn_if_lasting(begin, "leader lookup",
+                    "cannot find the leader of " + to_string(partition) + ", retrying: " +
+                        (metadata.ok() ? explained(problem) : metadata.error().text));
     co_await back_off(&backoff);
   }
   co_return closed_meanwhile();
@@ -400,7 +440,8 @@ Task<std::shared_ptr<Connection>> ClusterClient::coordinator_of(CoordinatorType 
       (options.fresh_lookup || has_hung_up(known->second, Purpose::coordination)))
     coordinators_.erase(known);
   const int closings = closings_;
-  const Instant deadline = clock_.now() + options_.connection.request_timeout;
+  const Instant begin = clock_.now();
+  const Instant deadline = begin + options_.connection.request_timeout;
   Duration backoff = options_.lookup_backoff;
   std::string problem;
   while (closings == closings_ && !coordinators_.contains(wanted)) {
@@ -412,6 +453,8 @@ Task<std::shared_ptr<Connection>> ClusterClient::coordinator_of(CoordinatorType 
     }
     if (clock_.now() >= deadline)
       co_return Error{ErrorKind::cannot_connect, "no coordinator of " + key + ": " + problem};
+    if (closings != closings_) break;
+    warn_if_lasting(begin, "coordinator lookup", missing_coordinator_text(type, key, problem));
     co_await back_off(&backoff);
   }
   if (closings != closings_) co_return closed_meanwhile();
@@ -425,6 +468,11 @@ Task<std::shared_ptr<Connection>> ClusterClient::coordinator_of(CoordinatorType 
 Uuid ClusterClient::topic_id(const std::string& topic) const {
   const auto found = topics_.find(topic);
   return found == topics_.end() ? Uuid() : found->second.id;
+}
+
+std::int32_t ClusterClient::partition_count(const std::string& topic) const {
+  const auto found = topics_.find(topic);
+  return found == topics_.end() ? 0 : static_cast<std::int32_t>(found->second.leaders.size());
 }
 
 std::string ClusterClient::topic_name(const Uuid& id) const {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -14,6 +15,7 @@
 #include "client/network/address.h"
 #include "client/network/connection.h"
 #include "client/producer/buffer_pool.h"
+#include "client/routing/warning_limiter.h"
 #include "protocol/base/uuid.h"
 #include "protocol/coordinator_type.h"
 #include "protocol/messages/metadata.h"
@@ -32,7 +34,11 @@ struct Leader {
   Address address;
   std::int32_t epoch = -1;  // -1: brokers before 2.4 do not tell it reliably
   Uuid topic_id;            // zero: the cluster has none
+  bool operator==(const Leader&) const = default;
 };
+
+// A retry loop reports a problem only after it has lasted this long.
+constexpr Duration warning_grace = std::chrono::seconds(2);
 
 struct ClusterClientOptions {
   ConnectionOptions connection = {};
@@ -82,12 +88,19 @@ class ClusterClient {
   Task<std::shared_ptr<Connection>> connection_to(Address address, Purpose purpose,
                                                   bool is_own = false);
 
-  // Asks for these topics (nothing: all that there are) and remembers the answer.
+  // Asks for these topics (nothing: all that there are) and remembers the answer. Concurrent calls
+  // for the same topics share requests, but never one that was sent before the call began.
   Task<protocol::MetadataResponse> refresh_metadata(std::optional<std::vector<std::string>> topics);
   // Notes that this broker has responded as the partition's leader in that epoch or a later one.
   // Metadata of an earlier epoch is ignored from then on.
   void confirm_leader(const TopicPartition& partition, const Connection& broker,
                       std::int32_t epoch);
+  // The leader by the cached metadata; nothing if it would have to be looked up.
+  std::optional<Leader> known_leader(const TopicPartition& partition) const;
+  // Grows whenever a cached leader, leader epoch, topic id or broker address changes.
+  std::uint64_t leader_changes() const { return leader_changes_; }
+  // By the cached metadata; 0 if the topic is unknown.
+  std::int32_t partition_count(const std::string& topic) const;
   // The brokers by node id, as the last answer named them.
   const std::map<std::int32_t, Address>& brokers() const { return brokers_; }
   // The id that Produce 13, Fetch 13 and others name the topic by; zero when the topic is not
@@ -101,6 +114,14 @@ class ClusterClient {
   // its connection was opened; 0 before the first.
   int transaction_version() const { return transaction_version_; }
 
+  // The handler gets the warnings of this client and of the producers, fetchers and group members
+  // that use it: lasting failures of retry loops, and lasting throttling.
+  void set_warning_handler(std::function<void(const std::string&)> handler);
+  // Passes the text to the handler, at most once in 30 s for each kind; see WarningLimiter.
+  void warn(const std::string& kind, std::string text);
+  // The same for a problem that began at `since`, once it has lasted for warning_grace.
+  void warn_if_lasting(Instant since, const std::string& kind, std::string text);
+
   // Shared by the producers of this client.
   BufferPool& batch_buffers() { return batch_buffers_; }
   Clock& clock() { return clock_; }
@@ -108,6 +129,8 @@ class ClusterClient {
   // Closes every connection: all calls end with closed or unknown_outcome, look-ups after their
   // pause or attempt to connect. Later calls connect again.
   void close();
+  // As close(), but also ends those pauses and attempts to connect at once.
+  void interrupt();
   // No connection is being opened, and none waits for an answer.
   bool is_idle() const;
 
@@ -124,19 +147,25 @@ class ClusterClient {
   };
   struct Opening;
   struct Slot;
+  struct MetadataQueue;
+  using TopicNames = std::optional<std::vector<std::string>>;
+  using SharedMetadata = std::shared_ptr<const protocol::MetadataResponse>;
   using SlotKey = std::pair<Address, Purpose>;
   using CoordinatorKey = std::pair<CoordinatorType, std::string>;
 
   // One FindCoordinator; nothing when the broker asks to try again, with the reason in `problem`.
   Task<std::optional<Address>> ask_for_coordinator(CoordinatorType type, std::string key,
                                                    std::string* problem);
+  Task<SharedMetadata> share_metadata(TopicNames topics);
+  Task<protocol::MetadataResponse> ask_for_metadata(TopicNames topics);
+  Interruption new_interruption();
+  void note_throttling(const std::string& broker, Duration throttle_time);
   // False when it only confirms a leader that was doubted: another broker may know more.
   bool remember(const protocol::MetadataResponse& metadata, bool has_epochs);
   void doubt_leader(const TopicPartition& partition);
   Task<std::shared_ptr<Connection>> open(Address address);
   // Any broker will do, but this one ("host:port") only when the others have failed since.
   void try_last(const std::string& broker);
-  std::optional<Leader> known_leader(const TopicPartition& partition) const;
   // What the last metadata has instead of a leader.
   protocol::ErrorCode why_leaderless(const TopicPartition& partition) const;
   bool has_hung_up(const Address& address, Purpose purpose) const;
@@ -158,6 +187,13 @@ class ClusterClient {
   std::int64_t features_epoch_ = -1;
   int transaction_version_ = 0;
   int closings_ = 0;  // how often close() was called
+  std::uint64_t leader_changes_ = 0;
+  std::map<TopicNames, std::shared_ptr<MetadataQueue>> metadata_queues_;
+  std::vector<std::weak_ptr<std::function<void()>>> interruptions_;
+  std::function<void(const std::string&)> warning_handler_;
+  WarningLimiter warnings_;
+  Instant throttled_since_{};
+  Instant throttled_until_{};
 };
 
 template <class Request>

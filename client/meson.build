@@ -68,6 +68,20 @@ client_sources += files(
   'settings/tls_settings.cc',
 )
 
+# Fetching by leader, and what else a client of many partitions needs.
+client_sources += files(
+  'consumer/fetch_cursor.cc',
+  'consumer/fetcher.cc',
+  'consumer/fetcher_state.cc',
+  'consumer/leader_fetch.cc',
+  'consumer/leader_fetch_response.cc',
+  'consumer/record_cursor.cc',
+  'consumer/stream_buffer.cc',
+  'producer/partitioner.cc',
+  'routing/cluster_warnings.cc',
+  'routing/shared_metadata.cc',
+)
+
 client_lib = static_library('client', client_sources,
   dependencies: [protocol, asio, dependency('cpp-httplib'), dependency('nlohmann_json'),
     dependency('re2')])

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "client/cluster_client.h"
+#include "client/consumer/fetch_cursor.h"
 #include "client/consumer/fetch_session.h"
 #include "client/consumer/reader.h"
 
@@ -24,7 +25,7 @@ class PartitionReader {
   void seek(std::int64_t offset, std::int32_t leader_epoch = -1);
   // Names the topic that the position belongs to. A topic with another id counts as recreated. With
   // the same id, a leader older than the position's epoch is known to be stale, and is not read.
-  void expect_topic(const Uuid& topic_id) { leader_.topic_id = topic_id; }
+  void expect_topic(const Uuid& topic_id) { cursor_.expect_topic(topic_id); }
   // Replaces FetchOptions::max_wait for later polls.
   void set_max_wait(Duration max_wait) { options_.max_wait = max_wait; }
 
@@ -32,42 +33,31 @@ class PartitionReader {
   // it. An error code leaves the position, and after one that asks for it the next poll looks the
   // leader up again. Of an answer without news, the watermarks are those of the answer before.
   // OFFSET_OUT_OF_RANGE with a truncation: what was read is not what the log holds, or the topic
-  // was made anew; so until seek(). Errors: malformed; those of a call.
+  // was made anew; so until seek(). A throttled response without data has no news.
+  // Errors: malformed; those of a call.
   Task<Fetched> poll();
 
   // Ends the session at the broker, which would keep its slot for two minutes. Never needed.
   asio::awaitable<void> close();
 
-  const TopicPartition& partition() const { return partition_; }
-  std::int64_t position() const { return position_; }
+  const TopicPartition& partition() const { return cursor_.partition(); }
+  std::int64_t position() const { return cursor_.position(); }
   // Of the last record that was read; -1 when not known. Belongs into the offset's commit.
-  std::int32_t leader_epoch() const { return position_epoch_; }
+  std::int32_t leader_epoch() const { return cursor_.leader_epoch(); }
 
  private:
-  Task<Leader> find_current_leader(CallOptions lookup);
   Task<void> connect();
   Task<protocol::ErrorCode> validate();
   Task<protocol::FetchResponse> ask();
-  FetchSession::Partitions wanted() const;
   Result<Fetched> read(const protocol::FetchResponse& response);
-  Fetched unchanged(protocol::ErrorCode code);
-  void note_truncation(std::int32_t end_epoch, std::int64_t end_offset);
+  Fetched status(protocol::ErrorCode code);
 
   ClusterClient& cluster_;
-  TopicPartition partition_;
+  FetchCursor cursor_;
   FetchOptions options_;
-  std::int64_t position_ = 0;
-  std::int32_t position_epoch_ = -1;
-  Fetched latest_;  // the watermarks, and a truncation; never records
-
-  Leader leader_;
   std::shared_ptr<Connection> connection_;
   FetchSession session_;
-  bool is_validated_ = true;  // against the leader's epoch
-  bool asks_again_ = false;   // who leads
-  // The leader's log reaches the position but lacks its epoch. Compaction and truncation both cause
-  // that; the batch in front of the position tells which.
-  bool is_epoch_missing_ = false;
+  bool asks_again_ = false;  // who leads
 };
 
 }  // namespace fencepost::client

@@ -74,6 +74,7 @@ class TcpChannel : public Channel {
   Task<void> send(Frame frame) override;
   Task<SharedBytes> receive() override;
   void close() override;
+  void enable_keepalive() override;
 
  private:
   Error closed(const std::string& step, const asio::error_code& failure) const;
@@ -118,7 +119,11 @@ Task<void> TcpChannel::read_plain(std::span<std::uint8_t> space) {
   asio::error_code failure;
   for (space = take_received(space); !space.empty() && !failure; space = take_received(space)) {
     if (space.size() >= received_bytes_max) {  // straight to where it belongs
-      co_await asio::async_read(socket_, asio::buffer(space.data(), space.size()),
+      // By default Asio reads 64 KiB at a time, and lets other work run in between.
+      const auto all_at_once = [size = space.size()](const asio::error_code& error, std::size_t) {
+        return error ? 0 : size;
+      };
+      co_await asio::async_read(socket_, asio::buffer(space.data(), space.size()), all_at_once,
                                 asio::redirect_error(asio::use_awaitable, failure));
       break;
     }
@@ -243,6 +248,11 @@ void TcpChannel::close() {
   asio::error_code ignored;
   socket_.shutdown(tcp::socket::shutdown_both, ignored);
   socket_.close(ignored);
+}
+
+void TcpChannel::enable_keepalive() {
+  asio::error_code ignored;  // a socket that refuses it also fails the first request
+  socket_.set_option(asio::socket_base::keep_alive(true), ignored);
 }
 
 // What a person can do about it; empty when the reason says it all.

@@ -3,6 +3,7 @@
 #include "client/consumer/fetch_session.h"
 
 #include <limits>
+#include <utility>
 
 namespace fencepost::client {
 
@@ -63,6 +64,51 @@ void FetchSession::fill(const Partitions& wanted, FetchRequest* request) {
           .partitions.push_back(partition.partition);
     }
   sent_ = wanted;
+}
+
+void FetchSession::want(const TopicPartition& partition, const Wanted& wanted) {
+  forget(partition);
+  wanted_.emplace(partition, wanted);
+  if (wanted.topic_id.is_zero()) ++wanted_by_name_;
+  changed_.insert(partition);
+}
+
+void FetchSession::forget(const TopicPartition& partition) {
+  const auto found = wanted_.find(partition);
+  if (found == wanted_.end()) return;
+  if (found->second.topic_id.is_zero()) --wanted_by_name_;
+  wanted_.erase(found);
+  changed_.insert(partition);
+}
+
+void FetchSession::fill_changes(const TopicPartition& last, FetchRequest* request) {
+  was_incremental_ = id_ != 0 && epoch_ != first_epoch && was_by_name_ == needs_topic_names();
+  was_by_name_ = needs_topic_names();
+  for (const TopicPartition& partition : std::exchange(changed_, {})) {
+    const auto now = wanted_.find(partition);
+    const auto before = sent_.find(partition);
+    if (now == wanted_.end()) {
+      if (before == sent_.end()) continue;
+      topic_of(request->forgotten_topics_data, partition.topic, before->second.topic_id)
+          .partitions.push_back(partition.partition);
+      sent_.erase(before);
+    } else if (before == sent_.end() || before->second != now->second) {
+      if (before != sent_.end() && before->second.topic_id != now->second.topic_id)
+        was_incremental_ = false;
+      ask_for(partition, now->second, request);
+      sent_[partition] = now->second;
+    }
+  }
+  if (!was_incremental_) {
+    epoch_ = first_epoch;
+    request->topics.clear();
+    request->forgotten_topics_data.clear();
+    const auto first = wanted_.upper_bound(last);
+    for (auto it = first; it != wanted_.end(); ++it) ask_for(it->first, it->second, request);
+    for (auto it = wanted_.begin(); it != first; ++it) ask_for(it->first, it->second, request);
+  }
+  request->session_id = id_;
+  request->session_epoch = epoch_;
 }
 
 bool FetchSession::take(const protocol::FetchResponse& response) {

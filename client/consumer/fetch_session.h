@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 
 #include "protocol/base/uuid.h"
 #include "protocol/messages/fetch.h"
@@ -28,6 +29,18 @@ class FetchSession {
   // of a session, later what differs from the request before. Requests go out one at a time, each
   // followed by take() or lose().
   void fill(const Partitions& wanted, protocol::FetchRequest* request);
+
+  // Instead of fill(), for many partitions: the session keeps the set, so that an incremental
+  // request costs only as much as its changes.
+  void want(const TopicPartition& partition, const Wanted& wanted);
+  void forget(const TopicPartition& partition);
+  // A full request lists the partitions after `last` first, so that a size limit does not always
+  // hit the same ones.
+  void fill_changes(const TopicPartition& last, protocol::FetchRequest* request);
+  bool wants_nothing() const { return wanted_.empty(); }
+  // Whether a wanted topic has no id, so that the request needs a version with names.
+  bool needs_topic_names() const { return wanted_by_name_ > 0; }
+
   // What the answer makes of the session. False: the broker does not have it (any more), and the
   // same is to be asked once more, in full.
   bool take(const protocol::FetchResponse& response);
@@ -52,6 +65,15 @@ class FetchSession {
   std::int32_t epoch_ = first_epoch;
   bool was_incremental_ = false;
   Partitions sent_;  // what the broker remembers
+  Partitions wanted_;
+  std::set<TopicPartition> changed_;  // where wanted_ may differ from sent_
+  std::size_t wanted_by_name_ = 0;
+  bool was_by_name_ = false;
 };
+
+// Whether a quota made the broker withhold all partitions (KIP-219). That is no error.
+inline bool is_withheld(const protocol::FetchResponse& response) {
+  return response.throttle_time_ms > 0 && response.responses.empty();
+}
 
 }  // namespace fencepost::client

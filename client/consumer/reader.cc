@@ -55,6 +55,7 @@ Task<std::int64_t> list_offset_within(ClusterClient& cluster, TopicPartition par
   policy.backoff_max = policy.backoff_first;
   policy.repeat_unknown_outcome = true;
   policy.should_stop = std::move(should_stop);
+  policy.on_lasting_failure = warn_of_retries(cluster, "ListOffsets", to_string(partition));
   Attempt<ListedOffset> attempt = [&, is_repeated = false](bool) mutable {
     CallOptions call;
     call.fresh_lookup = std::exchange(is_repeated, true);

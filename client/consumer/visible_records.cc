@@ -57,9 +57,9 @@ Error with_format_advice(std::int64_t offset, Error error) {
 
 }  // namespace
 
-Result<VisibleRecords> visible_records(const protocol::FetchResponse::PartitionData& answer,
+Result<VisibleBatches> visible_batches(const protocol::FetchResponse::PartitionData& answer,
                                        std::int64_t fetch_offset, IsolationLevel isolation_level) {
-  VisibleRecords visible;
+  VisibleBatches visible;
   visible.position = fetch_offset;
   if (!answer.records.has_value() || answer.records->bytes.empty()) return visible;
   Result<std::vector<protocol::RecordBatchView>> batches =
@@ -86,12 +86,34 @@ Result<VisibleRecords> visible_records(const protocol::FetchResponse::PartitionD
       continue;
     }
     if (header.is_transactional() && aborted.contains(header.producer_id)) continue;
-    Result<std::vector<protocol::Record>> records = batch.records();
-    if (!records) return at_offset(header.base_offset, records.error());
-    for (protocol::Record& record : *records)
-      if (record.offset >= fetch_offset) visible.records.push_back(std::move(record));
+    visible.batches.push_back(batch);
   }
   return visible;
+}
+
+Error in_batch(const protocol::RecordBatchView& batch, Error error) {
+  return at_offset(batch.header().base_offset, std::move(error));
+}
+
+Result<std::vector<protocol::Record>> decode_batches(
+    const std::vector<protocol::RecordBatchView>& batches, std::int64_t fetch_offset) {
+  std::vector<protocol::Record> decoded;
+  for (const protocol::RecordBatchView& batch : batches) {
+    Result<std::vector<protocol::Record>> records = batch.records();
+    if (!records) return in_batch(batch, records.error());
+    for (protocol::Record& record : *records)
+      if (record.offset >= fetch_offset) decoded.push_back(std::move(record));
+  }
+  return decoded;
+}
+
+Result<VisibleRecords> visible_records(const protocol::FetchResponse::PartitionData& answer,
+                                       std::int64_t fetch_offset, IsolationLevel isolation_level) {
+  const Result<VisibleBatches> visible = visible_batches(answer, fetch_offset, isolation_level);
+  if (!visible) return visible.error();
+  Result<std::vector<protocol::Record>> records = decode_batches(visible->batches, fetch_offset);
+  if (!records) return records.error();
+  return VisibleRecords{std::move(*records), visible->position, visible->leader_epoch};
 }
 
 }  // namespace fencepost::client

@@ -26,4 +26,20 @@ struct VisibleRecords {
 Result<VisibleRecords> visible_records(const protocol::FetchResponse::PartitionData& answer,
                                        std::int64_t fetch_offset, IsolationLevel isolation_level);
 
+struct VisibleBatches {
+  // The first may begin below the fetch offset.
+  std::vector<protocol::RecordBatchView> batches;
+  std::int64_t position = 0;  // as in VisibleRecords
+  std::int32_t leader_epoch = -1;
+};
+
+// The batches that hold those records, with their CRCs checked but not decoded. The same errors.
+Result<VisibleBatches> visible_batches(const protocol::FetchResponse::PartitionData& answer,
+                                       std::int64_t fetch_offset, IsolationLevel isolation_level);
+// Decodes the records of the batches from `fetch_offset` on. Error: malformed.
+Result<std::vector<protocol::Record>> decode_batches(
+    const std::vector<protocol::RecordBatchView>& batches, std::int64_t fetch_offset);
+// Names the batch in an error about its content.
+Error in_batch(const protocol::RecordBatchView& batch, Error error);
+
 }  // namespace fencepost::client

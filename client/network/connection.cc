@@ -69,7 +69,8 @@ struct Connection::State {
         channel(std::move(opened)),
         address(std::move(to)),
         options(std::move(chosen)),
-        work(running_on) {}
+        work(running_on),
+        used_at(used_clock.now()) {}
 
   asio::any_io_executor executor;
   Clock& clock;
@@ -86,6 +87,8 @@ struct Connection::State {
   bool has_answered = false;       // something besides ApiVersions and authentication
   std::optional<Instant> expires;  // the authentication
   Instant throttled_until{};       // nothing is sent before
+  Instant used_at;                 // the last request or response
+  std::function<void(Duration)> on_throttle;
 
   Result<void> enqueue(std::shared_ptr<Exchange> exchange, Frame body);
   Result<void> take_answer(SharedBytes frame);
@@ -107,6 +110,7 @@ Result<void> Connection::State::enqueue(std::shared_ptr<Exchange> exchange, Fram
   exchange->frame = std::move(head).value();
   exchange->frame.append(body);
   exchange->begun = std::max(clock.now(), throttled_until);
+  used_at = exchange->begun;
   outgoing.push_back(std::move(exchange));
   work.set();
   return {};
@@ -132,6 +136,7 @@ Result<void> Connection::State::take_answer(SharedBytes frame) {
   has_answered = has_answered || !needs_no_user(oldest.key);
   oldest.finish(frame.slice(reader.offset(), reader.remaining()));
   in_flight.pop_front();
+  used_at = clock.now();
   return {};
 }
 
@@ -152,6 +157,18 @@ void Connection::State::end(const std::string& reason) {
 
 namespace {
 
+// Waits for a request, and closes a connection that stays idle for too long.
+template <class State>
+asio::awaitable<void> wait_while_idle(std::shared_ptr<State> state) {
+  const Instant now = state->clock.now();
+  const Instant idle_since = state->in_flight.empty() ? state->used_at : now;
+  const Instant deadline = idle_since + *state->options.idle_max;
+  if (now >= deadline)
+    state->end("it was idle for connections.max.idle.ms");
+  else
+    co_await wait_until(state->work, state->clock, deadline);
+}
+
 // Waits until there is something that may be sent. False when the connection has ended.
 template <class State>
 asio::awaitable<bool> wait_for_request(std::shared_ptr<State> state) {
@@ -159,7 +176,9 @@ asio::awaitable<bool> wait_for_request(std::shared_ptr<State> state) {
     const bool is_throttled = state->clock.now() < state->throttled_until;
     if (!state->outgoing.empty() && !is_throttled) co_return true;
     state->work.reset();
-    if (state->outgoing.empty())
+    if (state->outgoing.empty() && state->options.idle_max.has_value())
+      co_await wait_while_idle(state);
+    else if (state->outgoing.empty())
       co_await state->work.wait();
     else
       co_await wait_until(state->work, state->clock, state->throttled_until);
@@ -232,10 +251,19 @@ Connection::~Connection() {
 Task<std::shared_ptr<Connection>> Connection::open(Transport& transport, Clock& clock,
                                                    std::string host, int port,
                                                    ConnectionOptions options) {
+  return open_interruptibly(transport, clock, std::move(host), port, std::move(options),
+                            std::make_shared<std::function<void()>>());
+}
+
+Task<std::shared_ptr<Connection>> Connection::open_interruptibly(Transport& transport, Clock& clock,
+                                                                 std::string host, int port,
+                                                                 ConnectionOptions options,
+                                                                 Interruption interruption) {
   const asio::any_io_executor executor = co_await asio::this_coro::executor;
   const std::string address = to_string(Address{host, port});
   auto connecting = std::make_shared<Connecting>(executor);
   asio::co_spawn(executor, connect_into(connecting, transport, host, port), asio::detached);
+  *interruption = [connecting] { connecting->done.set(); };
   const Instant deadline = clock.now() + options.request_timeout;
   const bool is_done = co_await wait_until(connecting->done, clock, deadline);
   if (!is_done)
@@ -243,12 +271,16 @@ Task<std::shared_ptr<Connection>> Connection::open(Transport& transport, Clock& 
                     "cannot connect to " + address + ": no answer in " +
                         std::to_string(to_milliseconds(options.request_timeout)) +
                         " ms; check the address, and what may drop packets on the way"};
+  if (!connecting->channel.has_value())
+    co_return Error{ErrorKind::closed, "the attempt to connect to " + address + " was interrupted"};
   if (!connecting->channel->ok()) co_return connecting->channel->error();
+  if (options.enables_keepalive) connecting->channel->value()->enable_keepalive();
   auto state = std::make_shared<State>(executor, clock, std::move(*connecting->channel).value(),
                                        address, std::move(options));
   asio::co_spawn(executor, write_requests(state), asio::detached);
   asio::co_spawn(executor, read_answers(state), asio::detached);
   std::shared_ptr<Connection> connection(new Connection(state));
+  *interruption = [state] { state->end("closed by the client"); };
   Result<void> agreed = co_await connection->negotiate();
   if (!agreed) {
     const bool is_silent = agreed.error().kind == ErrorKind::unknown_outcome && state->is_late;
@@ -319,6 +351,7 @@ Task<void> Connection::negotiate() {
     if (response->error_code != ErrorCode::none)
       co_return Error{ErrorKind::cannot_connect,
                       "ApiVersions is answered with " + to_string(response->error_code)};
+    hold_back(milliseconds(response->throttle_time_ms));
     co_return Result<void>();
   }
 }
@@ -361,9 +394,9 @@ Task<void> Connection::send_only(ApiKey key, int version, Frame body) {
 }
 
 void Connection::hold_back(Duration throttle_time) {
-  if (throttle_time <= Duration::zero() ||
-      versions_of(ApiKey::produce).last < produce_first_with_waiting_clients)
-    return;
+  if (throttle_time <= Duration::zero()) return;
+  if (state_->on_throttle) state_->on_throttle(throttle_time);
+  if (versions_of(ApiKey::produce).last < produce_first_with_waiting_clients) return;
   const Instant until = state_->clock.now() + throttle_time;
   state_->throttled_until = std::max(state_->throttled_until, until);
   // The broker does not look at what it has got already either.
@@ -425,6 +458,9 @@ bool Connection::is_idle() const {
 }
 void Connection::close() {
   state_->end("closed by the client");
+}
+void Connection::set_throttle_handler(std::function<void(Duration)> handler) {
+  state_->on_throttle = std::move(handler);
 }
 
 }  // namespace fencepost::client

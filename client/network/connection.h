@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -21,7 +22,13 @@ struct ConnectionOptions {
   Duration request_timeout = std::chrono::seconds(30);
   [[no_unique_address]] std::optional<SaslOptions> sasl =
       std::nullopt;  // nothing: the broker asks for no user
+  // connections.max.idle.ms: a connection without a request for this long is closed.
+  std::optional<Duration> idle_max = std::nullopt;
+  bool enables_keepalive = false;  // socket.keepalive.enable
 };
+
+// A wait that another coroutine can end early. The waiter stores the function that ends it.
+using Interruption = std::shared_ptr<std::function<void()>>;
 
 // What a caller may ask of one call.
 struct CallOptions {
@@ -52,6 +59,11 @@ class Connection {
   static Task<std::shared_ptr<Connection>> open(Transport& transport, Clock& clock,
                                                 std::string host, int port,
                                                 ConnectionOptions options);
+  // The same, but calling the interruption ends the attempt with an error.
+  static Task<std::shared_ptr<Connection>> open_interruptibly(Transport& transport, Clock& clock,
+                                                              std::string host, int port,
+                                                              ConnectionOptions options,
+                                                              Interruption interruption);
   // The same connection, open and idle, in a copy of its world: it goes on where this one stands.
   // Nothing when the network there has no copy of it.
   std::shared_ptr<Connection> copy_to(Transport& transport, Clock& clock,
@@ -90,6 +102,8 @@ class Connection {
   // No request waits for its turn or its answer.
   bool is_idle() const;
   void close();
+  // Calls the handler with the throttle time of every response that has one.
+  void set_throttle_handler(std::function<void(Duration)> handler);
 
  private:
   struct State;

@@ -31,6 +31,8 @@ class Channel {
   virtual Task<SharedBytes> receive() = 0;
   // Ends the connection; a send or receive under way returns with closed.
   virtual void close() = 0;
+  // Turns on TCP keepalive, where the network has it.
+  virtual void enable_keepalive() {}
 };
 
 class Transport {

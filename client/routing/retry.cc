@@ -10,6 +10,14 @@ namespace fencepost::client {
 using protocol::ErrorCode;
 using protocol::Reaction;
 
+std::function<void(const std::string&)> warn_of_retries(ClusterClient& cluster, std::string step,
+                                                        std::string subject) {
+  return
+      [&cluster, step = std::move(step), subject = std::move(subject)](const std::string& problem) {
+        cluster.warn(step, step + " of " + subject + " keeps failing, retrying: " + problem);
+      };
+}
+
 std::optional<Instant> Backoff::pause(Duration nominal, Instant now) {
   const auto fifth = static_cast<std::uint64_t>(std::max<Duration::rep>(nominal.count() / 5, 1));
   const Duration shorter = nominal - Duration(static_cast<Duration::rep>(random_.below(fifth)));

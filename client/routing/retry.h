@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "client/cluster_client.h"
+#include "client/routing/explained.h"
 #include "client/routing/response_error.h"
 #include "protocol/base/random.h"
 #include "protocol/error_code.h"
@@ -30,7 +31,14 @@ struct RetryPolicy {
   bool repeat_unknown_outcome = false;
   // Asked after each attempt; true makes its answer the last one.
   [[no_unique_address]] std::function<bool()> should_stop = {};
+  // Gets the problem before each pause, once the attempts have failed for warning_grace.
+  [[no_unique_address]] std::function<void(const std::string&)> on_lasting_failure = {};
 };
+
+// Returns an on_lasting_failure that warns through the cluster client. `step` names the request,
+// and `subject` the partition, group or transactional id.
+std::function<void(const std::string&)> warn_of_retries(ClusterClient& cluster, std::string step,
+                                                        std::string subject);
 
 // The state of one run with retries: a plain value, so that the decisions can be tested without a
 // network. The pauses grow from backoff_first to backoff_max, each shortened at random by up to a
@@ -67,13 +75,17 @@ using Attempt = std::function<Task<Response>(bool fresh_lookup)>;
 template <class Response>
 Task<Response> run_with_retries(Clock& clock, RetryPolicy policy, std::uint64_t seed,
                                 Attempt<Response> attempt) {
-  Backoff backoff(policy, clock.now(), seed);
+  const Instant begin = clock.now();
+  Backoff backoff(policy, begin, seed);
   while (true) {
     Result<Response> result = co_await attempt(backoff.needs_fresh_lookup());
     const std::optional<Instant> again =
         result.ok() ? backoff.after(first_error(result.value()), clock.now())
                     : backoff.after(result.error(), clock.now());
     if (!again.has_value() || (policy.should_stop && policy.should_stop())) co_return result;
+    if (policy.on_lasting_failure && clock.now() >= begin + warning_grace)
+      policy.on_lasting_failure(result.ok() ? explained(first_error(result.value()))
+                                            : result.error().text);
     co_await clock.sleep_until(*again);
   }
 }

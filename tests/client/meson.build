@@ -20,5 +20,7 @@ test('client', executable('client_test', files(
   'visible_records_test.cc',
   'settings_test.cc',
   'token_source_test.cc',
+  'fetcher_test.cc',
+  'partitioner_test.cc',
 ), override_options: unoptimised, link_with: [test_main, client_world],
   dependencies: [client, minibroker, certificates, simulated_cluster, catch2]))

@@ -390,3 +390,15 @@ TEST_CASE("A restarted broker has forgotten the session, and the reader reads on
     world.world->advance(std::chrono::seconds(5));
   }
 }
+
+TEST_CASE("A throttled Fetch without partitions was taken for malformed", "[client]") {
+  ReaderWorld world;
+  world.broker.on<FetchRequest>([](const auto&, int) {
+    FetchResponse response;
+    response.throttle_time_ms = 700;
+    return std::optional(response);
+  });
+  PartitionReader reader(world.cluster, in_0);
+  CHECK(world.poll(reader).error_code == ErrorCode::none);
+  CHECK(reader.position() == 0);
+}

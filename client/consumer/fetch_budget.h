@@ -1,0 +1,43 @@
+// The memory that the streams of one Fetcher share. Fetching stops at three quarters of it, so that
+// what was fetched can still be decompressed.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <functional>
+
+#include "protocol/base/time.h"
+
+namespace fencepost::client {
+
+class StreamBuffer;
+
+struct FetchBudget {
+  // One batch may exceed the budget. If its stream has not read it after this time, so may another.
+  static constexpr Duration overdraft_time = std::chrono::seconds(1);
+
+  std::size_t bytes_max = 0;
+  std::size_t held = 0;      // by streams, fetched and decompressed
+  std::size_t reserved = 0;  // for responses to requests in flight
+  // The buffer whose decompressed batch exceeds the budget.
+  const StreamBuffer* overdrawn_by = nullptr;
+  Instant overdrawn_until{};
+  std::function<void()> on_release;
+
+  std::size_t room_to_fetch() const {
+    const std::size_t limit = bytes_max - bytes_max / 4;
+    return limit - std::min(limit, held + reserved);
+  }
+  bool allows_prefetch() const { return held < bytes_max / 2; }
+  bool allows_decompression(Instant now) const {
+    return held < bytes_max || overdrawn_by == nullptr || now >= overdrawn_until;
+  }
+  void release(std::size_t bytes) {
+    if (bytes == 0) return;
+    held -= bytes;
+    on_release();
+  }
+};
+
+}  // namespace fencepost::client

@@ -1,0 +1,178 @@
+#include "client/consumer/fetcher.h"
+
+#include <algorithm>
+#include <asio/post.hpp>
+#include <asio/use_awaitable.hpp>
+
+#include "client/consumer/fetcher_state.h"
+#include "client/consumer/leader_fetch.h"
+
+namespace fencepost::client {
+
+namespace {
+
+using Phase = StreamState::Phase;
+
+constexpr Duration shutdown_grace = milliseconds(100);
+
+// Registers a poll with the fetcher for as long as it waits.
+class PendingPoll {
+ public:
+  explicit PendingPoll(StreamState& stream)
+      : stream_(stream),
+        fetcher_(*stream.fetcher),
+        place_(fetcher_.polls.insert(fetcher_.polls.end(), &stream.news)) {
+    stream.is_polling = true;
+    stream.is_deferred = false;
+    if (stream.leader != nullptr) stream.leader->note_demand(stream);
+  }
+  ~PendingPoll() {
+    stream_.is_polling = stream_.is_woken = false;
+    fetcher_.polls.erase(place_);
+    if (!memory_place_.has_value()) return;
+    fetcher_.memory_waiters.erase(*memory_place_);
+    if (!fetcher_.memory_waiters.empty()) fetcher_.memory_waiters.front()->set();
+  }
+  PendingPoll(const PendingPoll&) = delete;
+  PendingPoll& operator=(const PendingPoll&) = delete;
+
+  void queue_for_memory() {
+    std::list<Event*>& waiters = fetcher_.memory_waiters;
+    if (!memory_place_.has_value()) memory_place_ = waiters.insert(waiters.end(), &stream_.news);
+  }
+
+ private:
+  StreamState& stream_;
+  FetcherState& fetcher_;
+  std::list<Event*>::iterator place_;
+  std::optional<std::list<Event*>::iterator> memory_place_;
+};
+
+// What a poll can return without waiting.
+std::optional<Result<Fetched>> take_news(StreamState& stream) {
+  if (stream.fetcher->is_stopped) return Error{ErrorKind::closed, "the fetcher was shut down"};
+  if (stream.buffer.open()) return stream.buffer.status();
+  if (const std::optional<Error>& error = stream.buffer.error()) {
+    stream.detach(Phase::suspended);
+    return *error;
+  }
+  if (!stream.buffer.is_empty()) return std::nullopt;
+  if (stream.cursor.is_truncated()) return stream.failure;
+  return std::exchange(stream.failure, std::nullopt);
+}
+
+Task<Fetched> poll_stream(std::shared_ptr<StreamState> stream, Instant deadline) {
+  FetcherState& fetcher = *stream->fetcher;
+  PendingPoll pending(*stream);
+  // A reader with a full buffer would otherwise keep the next Fetch and the other readers waiting.
+  if (!stream->buffer.is_empty()) co_await asio::post(fetcher.executor, asio::use_awaitable);
+  while (true) {
+    std::optional<Result<Fetched>> news = take_news(*stream);
+    if (news.has_value()) co_return std::move(*news);
+    const Instant now = fetcher.now();
+    Instant until = deadline;
+    if (!stream->buffer.is_empty()) {
+      pending.queue_for_memory();
+      until = std::min(until, fetcher.budget.overdrawn_until);
+    } else if (stream->phase == Phase::failed && now < stream->retry_at) {
+      until = std::min(until, stream->retry_at);
+    } else if (stream->phase == Phase::failed) {
+      stream->locate();
+    } else if (stream->leader != nullptr) {
+      stream->leader->note_demand(*stream);
+    }
+    if (stream->is_woken || now >= deadline) co_return stream->buffer.status();
+    stream->news.reset();
+    co_await wait_until(stream->news, fetcher.cluster.clock(), until);
+  }
+}
+
+}  // namespace
+
+Fetcher::Fetcher(asio::any_io_executor executor, ClusterClient& cluster, FetcherOptions options)
+    : state_(std::make_shared<FetcherState>(std::move(executor), cluster, options)) {}
+
+Fetcher::~Fetcher() {
+  state_->stop();
+}
+
+asio::awaitable<void> Fetcher::shut_down() {
+  const std::shared_ptr<FetcherState> state = state_;
+  state->stop();
+  while (true) {
+    const Instant deadline = state->now() + shutdown_grace;
+    const bool is_idle = co_await wait_until(state->idle, state->cluster.clock(), deadline);
+    if (is_idle) co_return;
+    state->cluster.interrupt();
+  }
+}
+
+void Fetcher::run_in_background(asio::awaitable<void> task) {
+  if (!state_->is_stopped) FetcherState::spawn(state_, std::move(task));
+}
+
+std::size_t Fetcher::buffered_bytes() const {
+  return state_->budget.held;
+}
+
+PartitionStream::PartitionStream(Fetcher& fetcher, TopicPartition partition)
+    : state_(std::make_shared<StreamState>(fetcher.state_, std::move(partition))) {}
+
+PartitionStream::~PartitionStream() {
+  suspend();
+}
+
+void PartitionStream::seek(std::int64_t offset, std::int32_t leader_epoch) {
+  suspend();
+  state_->cursor.seek(offset, leader_epoch);
+  state_->buffer.reset(offset, leader_epoch);
+  state_->locate();
+}
+
+void PartitionStream::expect_topic(const Uuid& topic_id) {
+  if (topic_id == state_->cursor.leader().topic_id) return;
+  state_->cursor.expect_topic(topic_id);
+  if (state_->phase == Phase::locating || state_->phase == Phase::attached) state_->locate();
+}
+
+void PartitionStream::suspend() {
+  state_->detach(Phase::suspended);
+  state_->buffer.reset(position(), leader_epoch());
+  state_->failure.reset();
+  state_->failing_since.reset();
+}
+
+Task<Fetched> PartitionStream::poll(Instant deadline) {
+  return poll_stream(state_, deadline);
+}
+
+void PartitionStream::wake() {
+  state_->is_woken = true;
+  state_->news.set();
+}
+
+const protocol::Record* PartitionStream::next() {
+  StreamState& stream = *state_;
+  const protocol::Record* record = stream.buffer.next();
+  if (record == nullptr && stream.leader != nullptr) stream.leader->note_demand(stream);
+  return record;
+}
+
+std::int64_t PartitionStream::position() const {
+  return state_->buffer.position();
+}
+
+std::int32_t PartitionStream::leader_epoch() const {
+  return state_->buffer.leader_epoch();
+}
+
+bool PartitionStream::is_caught_up() const {
+  return state_->is_answered && state_->leader->is_current() &&
+         position() >= state_->cursor.last_stable_offset();
+}
+
+const TopicPartition& PartitionStream::partition() const {
+  return state_->cursor.partition();
+}
+
+}  // namespace fencepost::client

@@ -1,0 +1,97 @@
+// Reads many partitions under read_committed, with one connection and one incremental fetch session
+// (KIP-227) for each leader. It fetches ahead within a memory budget, decodes records only when
+// they are asked for, and detects log truncation as PartitionReader does.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+
+#include "client/cluster_client.h"
+#include "client/consumer/reader.h"
+
+namespace fencepost::client {
+
+struct FetcherOptions {
+  Duration max_wait = milliseconds(100);       // fetch.max.wait.ms
+  std::int32_t response_bytes_max = 50 << 20;  // fetch.max.bytes
+  std::int32_t partition_bytes_max = 1 << 20;  // max.partition.fetch.bytes
+  // The fetched and decompressed bytes of all streams. So that no stream starves, one fetched batch
+  // per leader and one decompressed batch may exceed it. A batch that its stream leaves unread for
+  // a second no longer blocks the next one.
+  std::size_t buffered_bytes_max = std::size_t{64} << 20;
+};
+
+struct FetcherState;
+struct StreamState;
+
+// The fetcher, its streams and the cluster client run on one executor. The cluster client must
+// outlive the others.
+class Fetcher {
+ public:
+  Fetcher(asio::any_io_executor executor, ClusterClient& cluster, FetcherOptions options = {});
+  ~Fetcher();
+  Fetcher(const Fetcher&) = delete;
+  Fetcher& operator=(const Fetcher&) = delete;
+
+  // Closes the connections and waits for the fetcher's coroutines. Call it before destroying the
+  // ClusterClient, and after other work: if a lookup or an attempt to connect is still pending
+  // after 100 ms, it calls ClusterClient::interrupt(). Later polls fail with `closed`.
+  asio::awaitable<void> shut_down();
+  // Starts a coroutine that uses the cluster client, and that shut_down() ends like its own.
+  void run_in_background(asio::awaitable<void> task);
+
+  // The bytes that count against FetcherOptions::buffered_bytes_max now.
+  std::size_t buffered_bytes() const;
+
+ private:
+  friend class PartitionStream;
+  std::shared_ptr<FetcherState> state_;
+};
+
+// One partition of a Fetcher, read by one coroutine. A new stream is suspended.
+class PartitionStream {
+ public:
+  PartitionStream(Fetcher& fetcher, TopicPartition partition);
+  // Safe with a Fetch in flight.
+  ~PartitionStream();
+  PartitionStream(const PartitionStream&) = delete;
+  PartitionStream& operator=(const PartitionStream&) = delete;
+
+  // Drops the buffers and starts fetching at the offset. `leader_epoch` is that of the record
+  // before it, or -1 if it is unknown.
+  void seek(std::int64_t offset, std::int32_t leader_epoch = -1);
+  // As PartitionReader::expect_topic().
+  void expect_topic(const Uuid& topic_id);
+  // Drops the buffers, and fetches nothing until the next seek().
+  void suspend();
+
+  // Waits for records, a moved position, new watermarks, the first response after a seek, an error,
+  // wake() or the deadline. It returns at once while next() has not reached the end of the last
+  // response. The result has no records, and its watermarks are -1 until the first response.
+  // Errors and error codes are those of PartitionReader::poll(), and come after the records fetched
+  // before them. The next poll retries after a pause; a truncation or a record that cannot be
+  // decoded is reported until the next seek().
+  Task<Fetched> poll(Instant deadline);
+  // Makes the current or the next poll() return now.
+  void wake();
+  // Returns the next visible record, or nullptr when another poll() is needed. The record and its
+  // bytes are valid until the next call of next(), poll(), seek() or suspend(). A copy of it does
+  // not keep the bytes alive; owning_copy() does.
+  const protocol::Record* next();
+
+  // The offset after the last record of next(). Once next() has reached the end of a response, it
+  // is also past the markers and aborted batches there.
+  std::int64_t position() const;
+  // The leader epoch of the record before position(); -1 if it is unknown.
+  std::int32_t leader_epoch() const;
+  // Whether position() has reached the last stable offset of a recent, unthrottled Fetch that
+  // covered this partition. False while the leader is unreachable.
+  bool is_caught_up() const;
+  const TopicPartition& partition() const;
+
+ private:
+  std::shared_ptr<StreamState> state_;
+};
+
+}  // namespace fencepost::client

@@ -1,0 +1,76 @@
+// What a Fetcher and its streams share with their coroutines. A stream looks up its leader, joins
+// that broker's LeaderFetch, and leaves it at any error. The next poll() starts over.
+#pragma once
+
+#include <list>
+#include <map>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "client/consumer/fetch_cursor.h"
+#include "client/consumer/fetcher.h"
+#include "client/consumer/stream_buffer.h"
+#include "client/network/event.h"
+
+namespace fencepost::client {
+
+class LeaderFetch;
+
+struct FetcherState {
+  FetcherState(asio::any_io_executor running_on, ClusterClient& used, FetcherOptions chosen);
+
+  // Runs a coroutine that shut_down() waits for.
+  static void spawn(const std::shared_ptr<FetcherState>& fetcher, asio::awaitable<void> task);
+  void stop();
+  Instant now() const { return cluster.clock().now(); }
+
+  asio::any_io_executor executor;
+  ClusterClient& cluster;
+  FetcherOptions options;
+  FetchBudget budget;
+  // The number is 0, unless several streams read one partition: a session holds it only once.
+  std::map<std::pair<Address, int>, std::shared_ptr<LeaderFetch>> leaders;
+  std::list<Event*> polls;
+  std::list<Event*> memory_waiters;  // the polls that wait to decompress, oldest first
+  bool is_stopped = false;
+  int running = 0;
+  Event idle;  // set while no coroutine runs
+};
+
+struct StreamState : std::enable_shared_from_this<StreamState> {
+  enum class Phase {
+    suspended,
+    locating,
+    attached,
+    failed,  // a poll() after `retry_at` looks up the leader again
+  };
+
+  StreamState(std::shared_ptr<FetcherState> owner, TopicPartition partition);
+
+  // Leaves the leader, and ignores all responses to earlier requests.
+  void detach(Phase next);
+  // Finds the leader in the background, and attaches to it.
+  void locate();
+  // Detaches, and keeps the error or error code for poll().
+  void fail(Result<Fetched> problem);
+
+  std::shared_ptr<FetcherState> fetcher;
+  FetchCursor cursor;  // ahead of the buffer's position by what the buffer holds
+  StreamBuffer buffer;
+  Event news;
+  Phase phase = Phase::suspended;
+  std::uint64_t detachments = 0;
+  LeaderFetch* leader = nullptr;  // while attached
+  bool is_in_session = false;     // the leader's requests ask for it
+  bool is_answered = false;       // a response has covered it since then
+  bool is_deferred = false;       // memory is short: fetch nothing before the next poll()
+  bool is_polling = false;
+  bool is_woken = false;
+  bool needs_fresh_lookup = false;
+  std::optional<Result<Fetched>> failure;
+  std::optional<Instant> failing_since;
+  Instant retry_at{};
+};
+
+}  // namespace fencepost::client

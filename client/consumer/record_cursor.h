@@ -1,0 +1,37 @@
+// Decodes the records of a batch one by one into a single reused Record. Its keys and values are
+// SharedBytes without an owner, so a copy of the Record does not keep them alive.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "protocol/records/record_iterator.h"
+
+namespace fencepost::client {
+
+class RecordCursor {
+ public:
+  // Starts before the first record, and decompresses the batch if needed. Error: malformed.
+  Result<void> open(const protocol::RecordBatchView& batch);
+  // Releases the batch. Error: malformed, if next() stopped at a bad record.
+  Result<void> close();
+  bool is_open() const { return records_.has_value(); }
+  // The memory that open() has allocated for a compressed batch.
+  std::size_t decompressed_bytes() const { return decompressed_bytes_; }
+
+  // Returns the next record, valid until the next call; nullptr at the end or at a bad record.
+  const protocol::Record* next();
+
+ private:
+  void read_headers(const protocol::RecordView& view);
+
+  std::optional<protocol::RecordIterator> records_;
+  std::size_t decompressed_bytes_ = 0;
+  protocol::Record record_;
+  std::vector<protocol::RecordHeader> spare_headers_;  // they keep the capacity of their keys
+};
+
+// A copy of the record that owns its bytes.
+protocol::Record owning_copy(const protocol::Record& record);
+
+}  // namespace fencepost::client

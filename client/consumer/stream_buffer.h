@@ -1,0 +1,77 @@
+// What a PartitionStream has fetched and not yet handed out, and the position of its reader. Every
+// byte in it counts against the budget.
+#pragma once
+
+#include <cstdint>
+#include <list>
+#include <optional>
+#include <vector>
+
+#include "client/consumer/fetch_budget.h"
+#include "client/consumer/reader.h"
+#include "client/consumer/record_cursor.h"
+
+namespace fencepost::client {
+
+class StreamBuffer {
+ public:
+  // One partition's part of a Fetch response.
+  struct Response {
+    Fetched status;                  // the watermarks, and the position after it
+    std::int32_t leader_epoch = -1;  // at that position
+    std::vector<protocol::RecordBatchView> batches;
+    std::size_t bytes = 0;
+  };
+
+  StreamBuffer(FetchBudget& budget, const Clock& clock) : budget_(budget), clock_(clock) {}
+
+  // Drops everything, and continues from that position.
+  void reset(std::int64_t offset, std::int32_t leader_epoch);
+  void push(Response response);
+
+  // Makes the current response readable, or else the next one. False if there is none, or if its
+  // next batch has to wait for memory.
+  bool open();
+  // Returns the next record of the open response. Nullptr at its end, at a bad record, and at a
+  // batch that has to wait for memory.
+  const protocol::Record* next() {
+    const protocol::Record* record = records_.next();
+    if (record == nullptr || record->offset < position_) return next_after_gap(record == nullptr);
+    return hand_out(record);
+  }
+
+  // The watermarks of the response opened last, with the reader's position.
+  Fetched status() const;
+  // Why a batch could not be decoded. Nothing is handed out after it.
+  const std::optional<Error>& error() const { return error_; }
+  std::int64_t position() const { return position_; }
+  std::int32_t leader_epoch() const { return leader_epoch_; }
+  bool is_empty() const { return responses_.empty(); }
+  std::size_t response_count() const { return responses_.size(); }
+  std::size_t fetched_bytes() const { return fetched_bytes_; }
+
+ private:
+  const protocol::Record* hand_out(const protocol::Record* record) {
+    position_ = record->offset + 1;
+    if (record->leader_epoch >= 0) leader_epoch_ = record->leader_epoch;
+    return record;
+  }
+  const protocol::Record* next_after_gap(bool is_batch_over);
+  bool open_batch();
+  void close_batch();
+  void finish_response();
+
+  FetchBudget& budget_;
+  const Clock& clock_;
+  std::list<Response> responses_;
+  bool is_open_ = false;  // the first of responses_ is being read
+  std::size_t batch_index_ = 0;
+  RecordCursor records_;
+  std::size_t fetched_bytes_ = 0;
+  Fetched status_;
+  std::int64_t position_ = 0;
+  std::int32_t leader_epoch_ = -1;
+  std::optional<Error> error_;
+};
+
+}  // namespace fencepost::client
