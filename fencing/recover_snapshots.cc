@@ -3,9 +3,11 @@
 #include "fencing/recover_snapshots.h"
 
 #include <algorithm>
+#include <memory>
 #include <optional>
 #include <utility>
 
+#include "client/consumer/record_cursor.h"
 #include "client/partition_reader.h"
 #include "client/routing/explained.h"
 #include "client/transaction_admin.h"
@@ -20,12 +22,64 @@ using client::Task;
 using protocol::ErrorCode;
 
 constexpr Duration pause_after_error = milliseconds(100);
+constexpr Duration stop_check_interval = milliseconds(500);
+constexpr Duration first_stall_report = std::chrono::seconds(10);
+constexpr Duration stall_report_interval = std::chrono::seconds(30);
+
+// The snapshot partition, read through the shared fetcher or else on a connection of its own. A
+// single partition gains little from a fetcher, and would request data beyond its target.
+class SnapshotLog {
+ public:
+  SnapshotLog(ClusterClient& cluster, const TopicPartition& partition, std::int64_t offset,
+              const RecoveryOptions& options) {
+    if (options.fetcher != nullptr) {
+      stream_ = std::make_unique<client::PartitionStream>(*options.fetcher, partition);
+      stream_->seek(offset);
+      return;
+    }
+    client::FetchOptions fetch_options;
+    fetch_options.isolation_level = IsolationLevel::read_committed;
+    fetch_options.max_wait = options.fetch_wait;
+    fetch_options.bytes_max = options.fetch_bytes_max;
+    // The wait for an open transaction must not hold up who writes over the same cluster client.
+    fetch_options.call.own_connection = true;
+    reader_ = std::make_unique<client::PartitionReader>(cluster, partition, fetch_options);
+    reader_->seek(offset);
+  }
+
+  // Only a reader returns records here; those of a stream come from next().
+  Task<client::Fetched> poll(Instant deadline) {
+    return stream_ ? stream_->poll(deadline) : reader_->poll();
+  }
+  const protocol::Record* next() { return stream_ ? stream_->next() : nullptr; }
+  std::int64_t position() const { return stream_ ? stream_->position() : reader_->position(); }
+  bool is_stream() const { return stream_ != nullptr; }
+  // A stream's poll also returns at its deadline, which says nothing about the leader.
+  bool is_at_stable_end() const { return !stream_ || stream_->is_caught_up(); }
+  asio::awaitable<void> close() {
+    if (reader_) co_await reader_->close();
+  }
+
+ private:
+  std::unique_ptr<client::PartitionStream> stream_;
+  std::unique_ptr<client::PartitionReader> reader_;
+};
+
+// The newest source header, copied but not parsed: only the last one of a response matters.
+struct NewestSource {
+  std::int64_t offset = -1;
+  std::string text;
+};
 
 // A recovery under way.
 struct Progress {
   Recovery recovery;
   std::int64_t end = 0;  // of what has to be read: the target, or behind it
   Instant stall_deadline;
+  Instant report_deadline;
+  // Filled by a diagnosis in the background, which may outlive the recovery.
+  std::shared_ptr<std::optional<std::string>> diagnosis;
+  NewestSource source;
   std::optional<Error> problem;  // why the last fetch did not help
   bool is_over = false;          // and the next one will not either
 };
@@ -142,7 +196,7 @@ void report(const RecoveryOptions& options, const Progress& progress) {
 void warn(const RecoveryOptions& options, const TopicPartition& partition,
           const Recovery& recovery) {
   if (!options.on_warning) return;
-  if (recovery.position > 0)
+  if (recovery.position > 0 && options.warns_of_log_start && options.start_offset < 0)
     options.on_warning(to_string(partition) + " begins at offset " +
                        std::to_string(recovery.position) +
                        ": keys whose last snapshot was deleted are missing; the topic needs "
@@ -154,33 +208,50 @@ void warn(const RecoveryOptions& options, const TopicPartition& partition,
                      std::to_string(recovery.last_stable_offset));
 }
 
-Result<void> apply(const std::vector<protocol::Record>& records, const RecoveryOptions& options,
-                   Recovery* recovery) {
-  for (const protocol::Record& record : records) {
-    ++recovery->records_read;
-    if (options.on_record) {
-      options.on_record(record);
-      continue;
-    }
+void apply(const protocol::Record& record, bool is_borrowed, const RecoveryOptions& options,
+           Progress* progress) {
+  Recovery& recovery = progress->recovery;
+  ++recovery.records_read;
+  if (options.on_record_view) {
+    options.on_record_view(record);
+  } else if (options.on_record && is_borrowed) {
+    options.on_record(client::owning_copy(record));
+  } else if (options.on_record) {
+    options.on_record(record);
+  } else {
     const std::string key(record.key.has_value() ? record.key->text() : std::string_view());
     // A slice would keep its whole Fetch response in memory.
     if (record.value.has_value())
-      recovery->snapshots[key] = SharedBytes::copy_of(record.value->view());
+      recovery.snapshots[key] = SharedBytes::copy_of(record.value->view());
     else
-      recovery->snapshots.erase(key);
+      recovery.snapshots.erase(key);
   }
-  const auto newest = std::find_if(records.rbegin(), records.rend(), has_source);
-  if (newest == records.rend()) return {};
-  const Result<SnapshotSource> source = source_of(*newest);
+  for (const protocol::RecordHeader& header : record.headers) {
+    if (header.key != source_header_name) continue;
+    progress->source.offset = record.offset;
+    progress->source.text = header.value.has_value() ? header.value->text() : std::string_view();
+    break;
+  }
+}
+
+Result<void> apply_all(const client::Fetched& fetched, SnapshotLog& log,
+                       const RecoveryOptions& options, Progress* progress) {
+  for (const protocol::Record& record : fetched.records) apply(record, false, options, progress);
+  while (const protocol::Record* record = log.next()) apply(*record, true, options, progress);
+  if (progress->source.offset < 0) return {};
+  protocol::Record newest;
+  newest.offset = std::exchange(progress->source.offset, -1);
+  newest.headers.push_back(
+      {std::string(source_header_name), SharedBytes::copy_of(progress->source.text)});
+  const Result<SnapshotSource> source = source_of(newest);
   if (!source) return source.error();
-  recovery->newest_source = *source;
+  progress->recovery.newest_source = *source;
   return {};
 }
 
 // What an answer changes.
-void take_answer(Result<client::Fetched> fetched, const RecoveryOptions& options,
+void take_answer(Result<client::Fetched> fetched, SnapshotLog& log, const RecoveryOptions& options,
                  Progress* progress) {
-  progress->problem.reset();
   if (!fetched) {
     progress->problem = fetched.error();
     progress->is_over = !is_retriable(fetched.error());
@@ -196,13 +267,14 @@ void take_answer(Result<client::Fetched> fetched, const RecoveryOptions& options
     progress->problem = client::error_of("Fetch", fetched->error_code);
     progress->is_over = !protocol::is_retriable(fetched->error_code);
   } else {
-    if (const Result<void> applied = apply(fetched->records, options, &progress->recovery);
-        !applied) {
+    if (const Result<void> applied = apply_all(*fetched, log, options, progress); !applied) {
       progress->problem = applied.error();
       progress->is_over = true;
       return;
     }
-    progress->recovery.position = fetched->position;
+    if (log.is_at_stable_end() || log.position() > progress->recovery.position)
+      progress->problem.reset();
+    progress->recovery.position = log.position();
     // Compaction removes a record only for a newer one of its key, below the last stable offset of
     // that time. So whatever was gone when this answer was made has its successor below the one
     // that the answer tells.
@@ -210,22 +282,81 @@ void take_answer(Result<client::Fetched> fetched, const RecoveryOptions& options
   }
 }
 
+asio::awaitable<void> diagnose_into(std::shared_ptr<std::optional<std::string>> place,
+                                    ClusterClient& cluster, TopicPartition partition,
+                                    std::int64_t target) {
+  const Error reason = co_await diagnose(cluster, std::move(partition), target, std::nullopt);
+  *place = reason.text;
+}
+
+// A diagnosis asks every broker. With a fetcher it runs in the background, so that a broker that is
+// down does not delay should_stop.
+asio::awaitable<void> report_stall(ClusterClient& cluster, TopicPartition partition,
+                                   const SnapshotLog& log, const RecoveryOptions& options,
+                                   Progress* progress) {
+  const Instant now = cluster.clock().now();
+  if (now >= progress->report_deadline) {
+    progress->report_deadline = now + stall_report_interval;
+    const auto place = std::make_shared<std::optional<std::string>>();
+    progress->diagnosis = place;
+    if (progress->problem.has_value())
+      *place = "the last fetch failed: " + progress->problem->text;
+    else if (!log.is_at_stable_end())
+      *place = "the leader does not answer Fetch requests, or throttles them";
+    else if (log.is_stream())
+      options.fetcher->run_in_background(diagnose_into(place, cluster, partition, progress->end));
+    else
+      co_await diagnose_into(place, cluster, partition, progress->end);
+  }
+  if (progress->diagnosis == nullptr) co_return;
+  if (const std::optional<std::string> text = std::exchange(*progress->diagnosis, std::nullopt))
+    options.on_stall(*text);
+}
+
+// Returns should_stop for the requests before the first Fetch. It is called after each failure, so
+// it also reports their stall.
+std::function<bool()> watch_first_requests(const client::Clock& clock,
+                                           const RecoveryOptions& options) {
+  const auto deadline = std::make_shared<Instant>(clock.now() + first_stall_report);
+  return [&clock, &options, deadline] {
+    if (options.on_stall && clock.now() >= *deadline) {
+      *deadline = clock.now() + stall_report_interval;
+      options.on_stall("the leader cannot be asked where the log begins and ends");
+    }
+    return options.should_stop && options.should_stop();
+  };
+}
+
+void note_advance(Instant now, const RecoveryOptions& options, Progress* progress) {
+  progress->stall_deadline = now + options.stall_timeout;
+  progress->report_deadline = now + first_stall_report;
+  progress->diagnosis.reset();
+  report(options, *progress);
+}
+
 // The captured bounds and where reading begins.
 Task<Progress> begin(ClusterClient& cluster, TopicPartition partition, RecoveryOptions options) {
   Progress progress;
   const Duration patience = options.stall_timeout;
-  Result<std::int64_t> start = co_await client::list_offset_within(
-      cluster, partition, client::earliest_timestamp, IsolationLevel::read_uncommitted, patience,
-      options.should_stop);
+  const std::function<bool()> should_stop = watch_first_requests(cluster.clock(), options);
+  Result<std::int64_t> start =
+      co_await client::list_offset_within(cluster, partition, client::earliest_timestamp,
+                                          IsolationLevel::read_uncommitted, patience, should_stop);
   if (!start) co_return start.error();
   Result<client::PartitionEnds> ends =
-      co_await client::list_ends_within(cluster, partition, patience, options.should_stop);
+      co_await client::list_ends_within(cluster, partition, patience, should_stop);
   if (!ends) co_return ends.error();
   if (ends->high_watermark <= options.replicated_offset)
     co_return stalled("the leader of " + to_string(partition) + " is stale: its log ends at " +
                       std::to_string(ends->high_watermark) + ", and offset " +
                       std::to_string(options.replicated_offset) + " was replicated");
-  progress.recovery.position = start.value();
+  if (options.start_offset >= 0 &&
+      (options.start_offset < *start || options.start_offset > ends->high_watermark))
+    co_return Error{ErrorKind::truncated,
+                    "the recovery of " + to_string(partition) + " cannot start at offset " +
+                        std::to_string(options.start_offset) + ": the log holds offsets " +
+                        std::to_string(*start) + " to " + std::to_string(ends->high_watermark)};
+  progress.recovery.position = std::max(options.start_offset, *start);
   progress.recovery.last_stable_offset = ends->last_stable_offset;
   progress.recovery.target = options.bound == RecoveryBound::high_watermark
                                  ? ends->high_watermark
@@ -243,17 +374,10 @@ Task<Recovery> recover_snapshots(ClusterClient& cluster, TopicPartition partitio
   Progress progress = std::move(begun).value();
   Recovery& recovery = progress.recovery;
   warn(options, partition, recovery);
-  report(options, progress);
   client::Clock& clock = cluster.clock();
-  progress.stall_deadline = clock.now() + options.stall_timeout;
-  client::FetchOptions fetch_options;
-  fetch_options.isolation_level = IsolationLevel::read_committed;
-  fetch_options.max_wait = options.fetch_wait;
-  fetch_options.bytes_max = options.fetch_bytes_max;
-  // The wait for an open transaction must not hold up who writes over the same cluster client.
-  fetch_options.call.own_connection = true;
-  client::PartitionReader reader(cluster, partition, fetch_options);
-  reader.seek(recovery.position);
+  note_advance(clock.now(), options, &progress);
+  if (recovery.position >= progress.end) co_return std::move(recovery);
+  SnapshotLog log(cluster, partition, recovery.position, options);
   while (recovery.position < progress.end) {
     if (options.should_stop && options.should_stop())
       co_return Error{ErrorKind::closed, "the recovery of " + to_string(partition) + " was ended"};
@@ -261,14 +385,14 @@ Task<Recovery> recover_snapshots(ClusterClient& cluster, TopicPartition partitio
       co_return co_await fail(cluster, partition, progress, options.stall_timeout);
     const std::int64_t before = recovery.position;
     const Instant asked = clock.now();
-    Result<client::Fetched> fetched = co_await reader.poll();
-    const bool is_log_short =
-        fetched && fetched->error_code == ErrorCode::none && fetched->high_watermark < progress.end;
-    take_answer(std::move(fetched), options, &progress);
+    Result<client::Fetched> fetched = co_await log.poll(asked + stop_check_interval);
+    const bool is_log_short = fetched && fetched->error_code == ErrorCode::none &&
+                              fetched->high_watermark >= 0 &&
+                              fetched->high_watermark < progress.end && log.is_at_stable_end();
+    take_answer(std::move(fetched), log, options, &progress);
     if (progress.is_over) continue;
     if (recovery.position > before) {
-      progress.stall_deadline = clock.now() + options.stall_timeout;
-      report(options, progress);
+      note_advance(clock.now(), options, &progress);
       continue;
     }
     // A log cut back to the position gives no Fetch error. A new leader's high watermark may only
@@ -278,10 +402,12 @@ Task<Recovery> recover_snapshots(ClusterClient& cluster, TopicPartition partitio
       progress.is_over = reason.kind == ErrorKind::truncated;
       if (progress.is_over) progress.problem = reason;
     }
+    if (options.on_stall) co_await report_stall(cluster, partition, log, options, &progress);
+    if (log.is_stream()) continue;
     // A broker that answers at once instead of waiting is not asked more often for it.
     co_await clock.sleep_until(asked + (progress.problem ? pause_after_error : options.fetch_wait));
   }
-  co_await reader.close();
+  co_await log.close();
   co_return std::move(recovery);
 }
 

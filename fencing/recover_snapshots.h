@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "client/cluster_client.h"
+#include "client/consumer/fetcher.h"
 #include "fencing/stored_positions.h"
 #include "protocol/base/bytes.h"
 
@@ -47,6 +48,18 @@ struct RecoveryOptions {
   // An offset that all in-sync replicas have acknowledged. A leader whose high watermark is not
   // above it has been deposed, and the recovery fails as `stalled`.
   std::int64_t replicated_offset = -1;
+  // Reads through this fetcher, whose options replace fetch_bytes_max. Without one, the recovery
+  // opens a connection of its own.
+  client::Fetcher* fetcher = nullptr;
+  // If not negative, reading starts here instead of at the log start. An offset outside the log is
+  // the error `truncated`.
+  std::int64_t start_offset = -1;
+  // Whether on_warning hears of a log that does not begin at offset 0, when reading starts there.
+  bool warns_of_log_start = true;
+  // Gets the diagnosis after 10 s without progress, and then every 30 s.
+  [[no_unique_address]] std::function<void(const std::string& diagnosis)> on_stall = {};
+  // Replaces on_record and is faster. The record's bytes are valid only during the call.
+  [[no_unique_address]] std::function<void(const protocol::Record&)> on_record_view = {};
 };
 
 struct Recovery {

@@ -79,9 +79,12 @@ struct RecoveryWorld : client::World {
     append(protocol::build_marker({type, 0}, producer_id, 0, 0));
   }
   Result<Recovery> recover(RecoveryOptions options = {}) {
+    if (uses_fetcher) options.fetcher = &fetcher;
     return run(recover_snapshots(cluster, state_0, options));
   }
 
+  bool uses_fetcher = GENERATE(false, true);
+  client::Fetcher fetcher{io.get_executor(), cluster};
   std::vector<SharedBytes> batches;
   std::vector<protocol::FetchResponse::AbortedTransaction> aborted;
   std::int64_t log_start = 0;
@@ -373,4 +376,88 @@ TEST_CASE("An answer that makes going on pointless ends the recovery at once", "
         "recovery of state-0 stopped at offset 0 of 1: Fetch is answered with "
         "TOPIC_AUTHORIZATION_FAILED (the user lacks an ACL for the topic)");
   CHECK(world.clock.now() == begin);
+}
+
+TEST_CASE("A recovery from a start offset reads only the rest of the log", "[fencing]") {
+  RecoveryWorld world;
+  for (const char* key : {"a", "b", "c"}) world.write(1, key, "1");
+  world.stable = world.end;
+  world.log_start = 1;
+  RecoveryOptions options;
+  options.start_offset = 2;
+  CHECK(text_of(world.recover(options).value()) == "c=1");
+  options.start_offset = 3;
+  CHECK(world.recover(options).value().records_read == 0);
+  for (const std::int64_t outside : {0, 4}) {
+    options.start_offset = outside;
+    CHECK(world.recover(options).error().kind == ErrorKind::truncated);
+  }
+}
+
+TEST_CASE("The warning about the log start can be turned off", "[fencing]") {
+  RecoveryWorld world;
+  world.write(1, "a", "1");
+  world.stable = world.log_start = world.end;
+  int warnings = 0;
+  RecoveryOptions options;
+  options.warns_of_log_start = false;
+  options.on_warning = [&warnings](const std::string&) { ++warnings; };
+  CHECK(world.recover(options).ok());
+  CHECK(warnings == 0);
+}
+
+TEST_CASE("Records from on_record stay valid, and on_record_view replaces it", "[fencing]") {
+  RecoveryWorld world;
+  for (const char* key : {"a", "b"}) world.write(1, key, "1");
+  world.stable = world.end;
+  std::vector<protocol::Record> kept;
+  RecoveryOptions options;
+  options.on_record = [&kept](const protocol::Record& it) { kept.push_back(it); };
+  CHECK(world.recover(options).value().snapshots.empty());
+  std::string viewed;
+  options.on_record_view = [&viewed](const protocol::Record& it) { viewed += it.key->text(); };
+  CHECK(world.recover(options).value().records_read == 2);
+  CHECK(viewed == "ab");
+  REQUIRE(kept.size() == 2);
+  CHECK(kept[0].key->text() == "a");
+}
+
+TEST_CASE("The newest source is that of the last snapshot that has one", "[fencing]") {
+  RecoveryWorld world;
+  std::vector<protocol::NewRecord> records(3);
+  records[0].headers.push_back(source_header(7, 1, to_string(Uuid{{9}})));
+  records[1].headers.push_back(source_header(8, 2, to_string(Uuid{{9}})));
+  world.append(protocol::build_batch({}, records));
+  world.stable = world.end;
+  CHECK(world.recover().value().newest_source.value().offset == 8);
+}
+
+TEST_CASE("A stall is reported with its diagnosis after 10 s and then every 30 s", "[fencing]") {
+  RecoveryWorld world;
+  write_behind_an_open_transaction(world);
+  show_open_transaction(world);
+  world.broker.withdraw(ApiKey::list_transactions);
+  const Instant begin = world.clock.now();
+  std::vector<std::int64_t> seconds;
+  RecoveryOptions options;
+  options.stall_timeout = std::chrono::seconds(80);
+  options.on_stall = [&](const std::string& diagnosis) {
+    CHECK(diagnosis.starts_with("the transaction of producer 1 (epoch 6"));
+    seconds.push_back(to_milliseconds(world.clock.now() - begin) / 1000);
+  };
+  CHECK(world.recover(options).error().kind == ErrorKind::stalled);
+  CHECK(seconds == std::vector<std::int64_t>{10, 40, 70});
+}
+
+TEST_CASE("A diagnosis that gets no response does not delay should_stop", "[fencing]") {
+  RecoveryWorld world;
+  world.uses_fetcher = true;
+  write_behind_an_open_transaction(world);
+  const Instant stop = world.clock.now() + std::chrono::seconds(12);
+  RecoveryOptions options;
+  options.on_stall = [](const std::string&) {};
+  options.should_stop = [&world, stop] { return world.clock.now() >= stop; };
+  CHECK(world.recover(options).error().kind == ErrorKind::closed);
+  CHECK(world.broker.count(ApiKey::describe_producers) == 1);
+  CHECK(world.clock.now() <= stop + milliseconds(500));
 }
