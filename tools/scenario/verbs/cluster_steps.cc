@@ -23,18 +23,28 @@ using minibroker::sim::FaultRule;
 using minibroker::sim::parse_party;
 using minibroker::sim::Unsynced;
 
-// In the order of FaultAction.
-constexpr std::array<std::string_view, 9> rule_remarks{
-    "from now on",
-    "it will be lost",
-    "its answer will be lost",
-    "from now on",
-    "it will be late",
-    "it will arrive twice",
-    "the next one will overtake it",
-    "the error will be its answer",
-    "the connection will close instead",
-};
+std::string remark_on(FaultAction action) {
+  switch (action) {
+    case FaultAction::hold:
+    case FaultAction::hold_reply:
+      return "from now on";
+    case FaultAction::drop:
+      return "it will be lost";
+    case FaultAction::lose_reply:
+      return "its answer will be lost";
+    case FaultAction::delay:
+      return "it will be late";
+    case FaultAction::duplicate:
+      return "it will arrive twice";
+    case FaultAction::reorder:
+      return "the next one will overtake it";
+    case FaultAction::error:
+      return "the error will be its answer";
+    case FaultAction::close:
+      return "the connection will close instead";
+  }
+  return {};
+}
 
 constexpr std::array<std::string_view, 12> node_verbs{
     "crash",    "crash_at",  "restart", "pause", "resume", "sync",
@@ -60,8 +70,7 @@ ClusterStepResult add_rule(FaultTarget& cluster, const Step& step, FaultAction a
   rule.count = number(arguments, "count").value_or(1);
   rule.delay = arguments.duration("by").value_or(Duration{});
   if (const auto name = arguments.text("error")) rule.error = *protocol::parse_error_code(*name);
-  return {std::string(rule_remarks.at(static_cast<std::size_t>(action))), "",
-          PlannedFault{cluster.add_rule(std::move(rule))}};
+  return {remark_on(action), "", PlannedFault{cluster.add_rule(std::move(rule))}};
 }
 
 // ---- links
