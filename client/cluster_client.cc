@@ -372,6 +372,7 @@ Task<Leader> ClusterClient::find_leader(TopicPartition partition, CallOptions op
   const Instant begin = clock_.now();
   const Instant deadline = begin + options_.connection.request_timeout;
   Duration backoff = options_.lookup_backoff;
+  std::optional<Instant> missing_since;
   while (closings == closings_) {
     const std::optional<Leader> leader = known_leader(partition);
     if (leader.has_value()) co_return *leader;
@@ -381,8 +382,16 @@ Task<Leader> ClusterClient::find_leader(TopicPartition partition, CallOptions op
     if (known_leader(partition).has_value()) continue;
     const bool is_over = clock_.now() >= deadline;
     const ErrorCode problem = metadata.ok() ? why_leaderless(partition) : ErrorCode::none;
-    if (metadata.ok() && (is_over || !protocol::is_retriable(problem)))
-      co_return not_found("Metadata of " + to_string(partition), problem);
+    if (!is_missing(problem))
+      missing_since.reset();
+    else if (!missing_since.has_value())
+      missing_since = clock_.now();
+    if (metadata.ok() && (is_over || !protocol::is_retriable(problem))) {
+      Error error = not_found("Metadata of " + to_string(partition), problem);
+      // After an outage, the last answers may come from a broker that has not caught up yet.
+      if (missing_since > begin + (deadline - begin) / 2) error.kind = ErrorKind::cannot_connect;
+      co_return error;
+    }
     if (is_over)
       co_return Error{ErrorKind::cannot_connect,
                       "no leader of " + to_string(partition) + ": " + metadata.error().text};

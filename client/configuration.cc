@@ -76,6 +76,10 @@ Result<ConnectionOptions> Configuration::connection() const {
   if (const std::string id = reader.text({"client.id"}); !id.empty()) options.client_id = id;
   if (const auto timeout = reader.number({"request.timeout.ms", "socket.timeout.ms"}))
     options.request_timeout = milliseconds(*timeout);
+  // Java's default, below the brokers' ten minutes. Java turns it off with -1, librdkafka with 0.
+  if (const auto idle = reader.number({"connections.max.idle.ms"}).value_or(540'000); idle > 0)
+    options.idle_max = milliseconds(std::min<std::int64_t>(idle, std::numeric_limits<int>::max()));
+  options.enables_keepalive = reader.boolean("socket.keepalive.enable", false);
   if (upper_case(reader.text({"security.protocol"})).starts_with("SASL"))
     options.sasl = reader.take(read_sasl_settings(settings_));
   if (reader.error()) return *reader.error();

@@ -5,6 +5,7 @@
 #include <asio/co_spawn.hpp>
 #include <asio/this_coro.hpp>
 #include <exception>
+#include <set>
 
 #include "client/group/membership_state.h"
 #include "client/routing/explained.h"
@@ -69,6 +70,20 @@ void MembershipState::update_shown_generation() {
   }
 }
 
+void MembershipState::note_failure(const std::string& step, const Error& error) {
+  if (!failing_since.has_value()) failing_since = asked_at;
+  if (is_stopping) return;
+  cluster.warn_if_lasting(
+      *failing_since, "membership",
+      step + " of group " + shown.group_id + " keeps failing, retrying: " + error.text);
+}
+
+void MembershipState::note_failure(const std::string& step, protocol::ErrorCode code) {
+  // A JoinGroup may rightly have waited long for this answer.
+  if (!failing_since.has_value()) failing_since = cluster.clock().now();
+  note_failure(step, Error{ErrorKind::stalled, explained(code)});
+}
+
 asio::awaitable<void> run_with_heartbeats(MembershipPointer state,
                                           std::function<asio::awaitable<void>()> task,
                                           KeepAlive keep_alive) {
@@ -110,10 +125,14 @@ asio::awaitable<void> lose_all(MembershipPointer state) {
 
 std::vector<TopicPartition> without(std::vector<TopicPartition> from,
                                     const std::vector<TopicPartition>& taken) {
-  std::erase_if(from, [&taken](const TopicPartition& it) {
-    return std::ranges::find(taken, it) != taken.end();
-  });
+  const std::set<TopicPartition> sorted(taken.begin(), taken.end());
+  std::erase_if(from, [&sorted](const TopicPartition& it) { return sorted.contains(it); });
   return from;
+}
+
+bool is_worth_retrying(protocol::ErrorCode code) {
+  return protocol::is_retriable(code) || code == protocol::ErrorCode::unknown_server_error ||
+         code == protocol::ErrorCode::broker_not_available;
 }
 
 Error refusal(const MembershipState& state, const std::string& step, protocol::ErrorCode code) {

@@ -51,10 +51,12 @@ struct TransactionalProducer::State {
   bool has_stray_record = false;  // append() outside of a transaction, not told yet
   std::uint64_t draws = 0;
 
-  RetryPolicy policy() const {
+  RetryPolicy policy(const char* step) const {
     RetryPolicy policy;
     policy.time_max = options.pipeline.delivery_timeout;
     policy.repeat_unknown_outcome = true;
+    policy.on_lasting_failure =
+        warn_of_retries(cluster, step, options.transactional_id.value_or("a producer"));
     return policy;
   }
   std::uint64_t seed() { return options.pipeline.seed * 31 + ++draws; }
@@ -165,7 +167,7 @@ template <class State>
 asio::awaitable<ProducerOutcome> take_identity(std::shared_ptr<State> state,
                                                ProducerOverrides overrides,
                                                std::function<bool()> should_stop) {
-  RetryPolicy policy = state->policy();
+  RetryPolicy policy = state->policy("InitProducerId");
   policy.should_stop = std::move(should_stop);
   Attempt<protocol::InitProducerIdResponse> attempt = [state, overrides](bool fresh) {
     return init_once(state, overrides, fresh);
@@ -220,8 +222,9 @@ asio::awaitable<ProducerOutcome> end(std::shared_ptr<State> state, bool committe
   Attempt<protocol::EndTxnResponse> attempt = [state, committed](bool fresh) {
     return end_once(state, committed, fresh);
   };
+  const RetryPolicy policy = state->policy("EndTxn");
   Result<protocol::EndTxnResponse> response =
-      co_await run_with_retries(state->cluster.clock(), state->policy(), state->seed(), attempt);
+      co_await run_with_retries(state->cluster.clock(), policy, state->seed(), attempt);
   state->markers_are_pending = true;
   // At transaction version 2 the answer has bumped the epoch.
   if (response.ok() && response->error_code == ErrorCode::none && response->producer_id >= 0) {
@@ -301,8 +304,9 @@ asio::awaitable<ProducerOutcome> TransactionalProducer::commit_offsets(
     Attempt<protocol::AddOffsetsToTxnResponse> add = [state, group_id](bool fresh) {
       return add_offsets_once(state, group_id, fresh);
     };
+    const RetryPolicy policy = state->policy("AddOffsetsToTxn");
     Result<protocol::AddOffsetsToTxnResponse> added =
-        co_await run_with_retries(state->cluster.clock(), state->policy(), state->seed(), add);
+        co_await run_with_retries(state->cluster.clock(), policy, state->seed(), add);
     ProducerOutcome outcome =
         outcome_of_step(state->session->name_of("AddOffsetsToTxn"), added, false);
     state->note(outcome);
@@ -312,8 +316,9 @@ asio::awaitable<ProducerOutcome> TransactionalProducer::commit_offsets(
   Attempt<protocol::TxnOffsetCommitResponse> stage = [state, group, offsets](bool fresh) {
     return commit_offsets_once(state, group, offsets, fresh);
   };
+  const RetryPolicy policy = state->policy("TxnOffsetCommit");
   Result<protocol::TxnOffsetCommitResponse> staged =
-      co_await run_with_retries(state->cluster.clock(), state->policy(), state->seed(), stage);
+      co_await run_with_retries(state->cluster.clock(), policy, state->seed(), stage);
   const std::string step = "TxnOffsetCommit of group " + group_id + refused_part(staged);
   ProducerOutcome outcome = outcome_of_step(state->session->name_of(step), staged, false);
   state->note(outcome);

@@ -3,6 +3,7 @@
 #include <optional>
 #include <utility>
 
+#include "client/consumer/fetch_session.h"
 #include "client/consumer/reader.h"
 #include "client/routing/explained.h"
 #include "client/routing/retry.h"
@@ -33,7 +34,18 @@ Task<protocol::FetchResponse> fetch_uncommitted(ClusterClient& cluster, TopicPar
   RetryPolicy policy;
   policy.time_max = cluster.options().connection.request_timeout;
   policy.repeat_unknown_outcome = true;
-  co_return co_await run_with_retries(cluster.clock(), policy, 0, attempt);
+  policy.on_lasting_failure = warn_of_retries(cluster, "Fetch", to_string(partition));
+  const Instant deadline = cluster.clock().now() + policy.time_max;
+  while (true) {
+    Result<protocol::FetchResponse> response =
+        co_await run_with_retries(cluster.clock(), policy, 0, attempt);
+    if (!response || !is_withheld(*response)) co_return response;
+    const Instant again = cluster.clock().now() + milliseconds(response->throttle_time_ms);
+    if (again > deadline)
+      co_return Error{ErrorKind::stalled,
+                      "Fetch of " + to_string(partition) + " is throttled by a quota"};
+    co_await cluster.clock().sleep_until(again);
+  }
 }
 
 Result<FetchedBatches> batches_in(const protocol::FetchResponse& response,

@@ -20,8 +20,18 @@ Result<RoundEnd> meaning_of(MembershipState& state, const std::string& step,
                             const Result<Response>& answer) {
   state.note_answer(answer.ok() ? answer->error_code : ErrorCode::network_exception);
   if (!answer && !is_retriable(answer.error())) return answer.error();
-  if (!answer || protocol::is_retriable(answer->error_code)) return RoundEnd::again;
-  switch (answer->error_code) {
+  if (!answer) {
+    state.note_failure(step, answer.error());
+    return RoundEnd::again;
+  }
+  const ErrorCode code = answer->error_code;
+  // A round whose SyncGroup fails every time has not succeeded by its JoinGroup.
+  if (code != ErrorCode::none && code != ErrorCode::rebalance_in_progress)
+    state.note_failure(step, code);
+  else if (step != "JoinGroup")
+    state.failing_since.reset();
+  if (is_worth_retrying(code)) return RoundEnd::again;
+  switch (code) {
     case ErrorCode::none:
       return RoundEnd::stable;
     case ErrorCode::unknown_member_id:
@@ -30,12 +40,13 @@ Result<RoundEnd> meaning_of(MembershipState& state, const std::string& step,
     case ErrorCode::rebalance_in_progress:
       return RoundEnd::again;
     default:
-      return refusal(state, step, answer->error_code);
+      return refusal(state, step, code);
   }
 }
 
 // Asks for the coordinator again when the last answer was none of its.
 MemberOverrides routed(MembershipState& state) {
+  state.asked_at = state.cluster.clock().now();
   MemberOverrides overrides;
   overrides.call.fresh_lookup = std::exchange(state.fresh_lookup, false);
   return overrides;
@@ -60,6 +71,7 @@ Task<RoundEnd> join_round(MembershipPointer state) {
   Result<RoundEnd> end = meaning_of(*state, "JoinGroup", joined);
   if (!end || *end != RoundEnd::stable) co_return end;
   if (state->is_stopping) co_return RoundEnd::again;
+  state->asked_at = state->cluster.clock().now();
   Result<protocol::SyncGroupResponse> synced = co_await state->member.sync_group();
   co_return meaning_of(*state, "SyncGroup", synced);
 }
@@ -106,6 +118,9 @@ Task<RoundEnd> stay(MembershipPointer state) {
     co_await run_with_heartbeats(state, look, beat_once);
     if (is_stale) co_return RoundEnd::again;
     last_look = state->cluster.clock().now();
+    if (state->member.misses_topic())
+      state->cluster.warn("missing topic", "group " + state->shown.group_id +
+                                               " waits for a subscribed topic that does not exist");
   }
   co_return RoundEnd::stable;
 }

@@ -17,6 +17,8 @@ using protocol::ConsumerGroupHeartbeatRequest;
 using protocol::ConsumerGroupHeartbeatResponse;
 using protocol::ErrorCode;
 
+constexpr const char* heartbeat_name = "ConsumerGroupHeartbeat";
+
 struct ConsumerState {
   ConsumerMember member;
   bool may_have_joined = false;  // a heartbeat has no answer: the coordinator may know us by it
@@ -45,8 +47,8 @@ std::optional<Error> refusal_of(const MembershipState& state, const ConsumerStat
   const ErrorCode code = answer->error_code;
   const bool may_pass = code == ErrorCode::none || code == ErrorCode::unreleased_instance_id ||
                         code == ErrorCode::fenced_member_epoch ||
-                        consumer.member.is_evicted_by(code) || protocol::is_retriable(code);
-  return may_pass ? std::nullopt : std::optional(refusal(state, "ConsumerGroupHeartbeat", code));
+                        consumer.member.is_evicted_by(code) || is_worth_retrying(code);
+  return may_pass ? std::nullopt : std::optional(refusal(state, heartbeat_name, code));
 }
 
 // One heartbeat, and what it tells.
@@ -56,6 +58,7 @@ asio::awaitable<void> beat_once(MembershipPointer state, ConsumerPointer consume
   ConsumerGroupHeartbeatRequest request =
       consumer->member.heartbeat(state->cluster, state->options.member.group_id, state->owned);
   std::string key = request.group_id;
+  state->asked_at = state->cluster.clock().now();
   Result<ConsumerGroupHeartbeatResponse> answer = co_await state->cluster.call_coordinator(
       CoordinatorType::group, std::move(key), std::move(request), call);
   consumer->answer = answer.ok() ? answer->error_code : ErrorCode::network_exception;
@@ -63,6 +66,10 @@ asio::awaitable<void> beat_once(MembershipPointer state, ConsumerPointer consume
   consumer->refusal = refusal_of(*state, *consumer, answer);
   if (!answer && answer.error().kind == ErrorKind::unknown_outcome)
     consumer->may_have_joined = true;
+  if (!consumer->refusal.has_value() && !answer)
+    state->note_failure(heartbeat_name, answer.error());
+  else if (!consumer->refusal.has_value() && consumer->answer != ErrorCode::none)
+    state->note_failure(heartbeat_name, consumer->answer);
   if (consumer->answer != ErrorCode::none) co_return;
   if (answer->heartbeat_interval_ms > 0)
     state->options.heartbeat_interval = milliseconds(answer->heartbeat_interval_ms);
@@ -74,7 +81,12 @@ asio::awaitable<void> beat_once(MembershipPointer state, ConsumerPointer consume
         co_await state->cluster.refresh_metadata(std::move(topics));
     is_applied = metadata.ok() && member.apply(state->cluster, *answer);
   }
-  if (is_applied) state->grant(member.member_id, member.epoch, member.assignment);
+  if (!is_applied) {
+    state->note_failure(heartbeat_name, ErrorCode::unknown_topic_id);
+    co_return;
+  }
+  state->failing_since.reset();
+  state->grant(member.member_id, member.epoch, member.assignment);
 }
 
 // Gives up and takes what the coordinator said, and tells it so. True when something changed.

@@ -40,6 +40,12 @@ struct MembershipState {
   std::map<TopicPartition, std::int32_t> granted;
   std::int32_t newest_generation = unknown_generation;
   Instant polled_at{};
+  Instant asked_at{};  // when the last request to the coordinator began
+  std::optional<Instant> failing_since;
+
+  // Record a request that will be retried, and warn if the failures last.
+  void note_failure(const std::string& step, const Error& error);
+  void note_failure(const std::string& step, protocol::ErrorCode code);
 
   // Records the assignment of a generation.
   void grant(const std::string& member_id, std::int32_t generation,
@@ -87,6 +93,8 @@ asio::awaitable<void> lose_all(MembershipPointer state);
 // `from` without `taken`, in its order.
 std::vector<TopicPartition> without(std::vector<TopicPartition> from,
                                     const std::vector<TopicPartition>& taken);
+// Whether the same request may succeed later. Kafka's own list lacks some codes of a restart.
+bool is_worth_retrying(protocol::ErrorCode code);
 // Why the membership ends.
 Error refusal(const MembershipState& state, const std::string& step, protocol::ErrorCode code);
 

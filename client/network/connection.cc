@@ -27,6 +27,8 @@ using protocol::ErrorCode;
 constexpr int api_versions_first_try = 4;
 // That of Kafka 2.0. Before, a broker itself waited before it answered (KIP-219).
 constexpr int produce_first_with_waiting_clients = 6;
+// Behind more requests than this, the wait for its turn does not count against a request's timeout.
+constexpr std::size_t shallow_pipeline_max = 5;
 
 std::string request_name(ApiKey key, int version) {
   return std::string(protocol::to_string(key)) + " v" + std::to_string(version);
@@ -88,6 +90,7 @@ struct Connection::State {
   std::optional<Instant> expires;  // the authentication
   Instant throttled_until{};       // nothing is sent before
   Instant used_at;                 // the last request or response
+  Instant queue_moved_at{};        // the last response with a deep pipeline behind it
   std::function<void(Duration)> on_throttle;
 
   Result<void> enqueue(std::shared_ptr<Exchange> exchange, Frame body);
@@ -137,6 +140,7 @@ Result<void> Connection::State::take_answer(SharedBytes frame) {
   oldest.finish(frame.slice(reader.offset(), reader.remaining()));
   in_flight.pop_front();
   used_at = clock.now();
+  if (in_flight.size() + outgoing.size() > shallow_pipeline_max) queue_moved_at = used_at;
   return {};
 }
 
@@ -367,8 +371,11 @@ Task<SharedBytes> Connection::exchange(ApiKey key, int version, Frame body, Call
   const Duration timeout = options.timeout.value_or(state->options.request_timeout);
   Result<void> queued = state->enqueue(waiting, std::move(body));
   if (!queued) co_return queued.error();
-  while (!waiting->done.is_set() && state->clock.now() < waiting->begun + timeout)
-    co_await wait_until(waiting->done, state->clock, waiting->begun + timeout);
+  while (!waiting->done.is_set()) {
+    const Instant deadline = std::max(waiting->begun, state->queue_moved_at) + timeout;
+    if (state->clock.now() >= deadline) break;
+    co_await wait_until(waiting->done, state->clock, deadline);
+  }
   if (!waiting->done.is_set()) {
     state->is_late = true;
     state->end("nothing came within " + std::to_string(to_milliseconds(timeout)) + " ms");

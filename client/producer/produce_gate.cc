@@ -46,6 +46,7 @@ asio::awaitable<void> ProducePipeline::take_identity(std::shared_ptr<ProducePipe
   };
   RetryPolicy policy = self->retry_policy();
   policy.should_stop = [self] { return self->failure_.has_value(); };
+  policy.on_lasting_failure = warn_of_retries(self->cluster_, "InitProducerId", "a producer");
   Result<protocol::InitProducerIdResponse> response = co_await run_with_retries(
       self->cluster_.clock(), policy, self->options_.seed + ++self->draws_, attempt);
   const std::string step = "InitProducerId";
@@ -75,6 +76,8 @@ asio::awaitable<void> ProducePipeline::await_markers(std::shared_ptr<ProducePipe
     const std::optional<Instant> again =
         backoff.after(ErrorCode::concurrent_transactions, self->cluster_.clock().now());
     if (!again.has_value()) break;
+    self->warn_of_retry(backoff, "the next transaction", *self->session_->transactional_id(),
+                        "the markers of the last one are not written yet");
     co_await self->cluster_.clock().sleep_until(*again);
   }
   self->is_asking_ = false;
@@ -119,6 +122,8 @@ asio::awaitable<void> ProducePipeline::add_partitions(std::shared_ptr<ProducePip
       refusal = response.ok() ? outcome_of(step, code) : outcome_of(step, response.error(), false);
       break;
     }
+    self->warn_of_retry(backoff, "AddPartitionsToTxn", to_string(refused),
+                        response.ok() ? explained(code) : response.error().text);
     co_await self->cluster_.clock().sleep_until(*again);
   }
   self->is_adding_ = false;

@@ -172,6 +172,11 @@ Backoff ProducePipeline::new_backoff() {
   return Backoff(retry_policy(), cluster_.clock().now(), options_.seed + ++draws_);
 }
 
+void ProducePipeline::warn_of_retry(const Backoff& backoff, const char* step,
+                                    const std::string& subject, const std::string& problem) {
+  if (backoff.is_lasting(cluster_.clock().now())) warn_of_retries(cluster_, step, subject)(problem);
+}
+
 void ProducePipeline::run(asio::awaitable<void> task) {
   ++running_;
   asio::co_spawn(executor_, std::move(task),
@@ -282,10 +287,13 @@ asio::awaitable<void> ProducePipeline::find_leader(std::shared_ptr<ProducePipeli
     if (!first.backoff.has_value()) first.backoff = self->new_backoff();
     const Instant now = self->cluster_.clock().now();
     const std::optional<Instant> again = first.backoff->after(leader.error(), now);
-    if (again.has_value())
+    if (again.has_value()) {
+      self->warn_of_retry(*first.backoff, "Produce", to_string(queue->partition),
+                          leader.error().text);
       self->repeat(*queue, true, *again);
-    else
+    } else {
       self->fail(outcome_of(self->name_of(*queue), leader.error(), false));
+    }
   }
   self->pump();
 }
@@ -345,10 +353,9 @@ void ProducePipeline::settle(Queue& queue, const std::shared_ptr<Batch>& batch, 
   }
   if (is_too_large(code) && split(queue, batch)) return;
   const std::optional<Instant> again = batch->backoff->after(code, now);
-  if (again.has_value())
-    repeat(queue, batch->backoff->needs_fresh_lookup(), *again);
-  else
-    fail(outcome_of(name_of(queue), code));
+  if (!again.has_value()) return fail(outcome_of(name_of(queue), code));
+  warn_of_retry(*batch->backoff, "Produce", to_string(queue.partition), explained(code));
+  repeat(queue, batch->backoff->needs_fresh_lookup(), *again);
 }
 
 void ProducePipeline::settle(Queue& queue, const std::shared_ptr<Batch>& batch,
@@ -357,10 +364,9 @@ void ProducePipeline::settle(Queue& queue, const std::shared_ptr<Batch>& batch,
   if (may_have_taken_effect(error)) needs_new_epoch_ = true;
   if (failure_.has_value()) return drop_what_waits();
   const std::optional<Instant> again = batch->backoff->after(error, cluster_.clock().now());
-  if (again.has_value())
-    repeat(queue, true, *again);
-  else
-    fail(outcome_of(name_of(queue), error, !is_transactional()));
+  if (!again.has_value()) return fail(outcome_of(name_of(queue), error, !is_transactional()));
+  warn_of_retry(*batch->backoff, "Produce", to_string(queue.partition), error.text);
+  repeat(queue, true, *again);
 }
 
 // How much the topic takes (its max.message.bytes) is only known from what it refuses.

@@ -122,6 +122,9 @@ class ProducePipeline : public std::enable_shared_from_this<ProducePipeline> {
   std::string name_of(const Queue& queue) const;  // of its Produce, as an error tells it
   RetryPolicy retry_policy() const;
   Backoff new_backoff();
+  // Reports a retry, unless the first attempt was only a moment ago.
+  void warn_of_retry(const Backoff& backoff, const char* step, const std::string& subject,
+                     const std::string& problem);
   bool is_transactional() const { return session_->transactional_id().has_value(); }
 
   static asio::awaitable<void> find_leader(std::shared_ptr<ProducePipeline> self, Queue* queue);

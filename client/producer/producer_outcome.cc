@@ -18,6 +18,9 @@ Verdict verdict_of(ErrorCode code) {
     case ErrorCode::fenced_member_epoch:
     case ErrorCode::stale_member_epoch:
     case ErrorCode::group_id_not_found:
+    // Kafka does not class these as retriable, but a rebalance or a restart is all they report.
+    case ErrorCode::rebalance_in_progress:
+    case ErrorCode::broker_not_available:
       return Verdict::abort;
     default:
       break;

@@ -67,6 +67,7 @@ bool is_missing(ErrorCode code) {
 
 Error error_of(const std::string& step, ErrorCode code) {
   const bool may_pass = protocol::reaction_of(code) == protocol::Reaction::abort ||
+                        code == ErrorCode::broker_not_available ||
                         (protocol::is_retriable(code) && !is_missing(code));
   return Error{may_pass ? ErrorKind::stalled : ErrorKind::refused,
                step + " is answered with " + explained(code)};

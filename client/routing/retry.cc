@@ -22,7 +22,8 @@ std::optional<Instant> Backoff::pause(Duration nominal, Instant now) {
   const auto fifth = static_cast<std::uint64_t>(std::max<Duration::rep>(nominal.count() / 5, 1));
   const Duration shorter = nominal - Duration(static_cast<Duration::rep>(random_.below(fifth)));
   const Instant again = now + shorter;
-  return again > begin_ + policy_.time_max ? std::nullopt : std::optional(again);
+  const Instant end = missing_since_.value_or(begin_) + policy_.time_max;
+  return again > end ? std::nullopt : std::optional(again);
 }
 
 std::optional<Instant> Backoff::grow(Instant now) {
@@ -33,17 +34,24 @@ std::optional<Instant> Backoff::grow(Instant now) {
 
 std::optional<Instant> Backoff::after(ErrorCode code, Instant now) {
   needs_fresh_lookup_ = protocol::reaction_of(code) == Reaction::find_coordinator;
+  if (!is_missing(code))
+    missing_since_.reset();
+  else if (!missing_since_.has_value())
+    missing_since_ = has_failed_ ? now : begin_;
+  has_failed_ = true;
   if (code == ErrorCode::concurrent_transactions)
     return pause(std::clamp((now - begin_) / 4, policy_.backoff_concurrent_first,
                             policy_.backoff_concurrent_max),
                  now);
-  const bool is_gone = is_missing(code) && now >= begin_ + policy_.missing_max;
+  const bool is_gone = missing_since_.has_value() && now >= *missing_since_ + policy_.missing_max;
   return protocol::is_retriable(code) && !is_gone ? grow(now) : std::nullopt;
 }
 
 std::optional<Instant> Backoff::after(const Error& error, Instant now) {
   // The broker may be gone: whatever comes next asks where to go.
   needs_fresh_lookup_ = true;
+  has_failed_ = true;
+  missing_since_.reset();
   const bool may_repeat =
       error.kind != ErrorKind::unknown_outcome || policy_.repeat_unknown_outcome;
   return is_retriable(error) && may_repeat ? grow(now) : std::nullopt;

@@ -17,7 +17,8 @@ namespace fencepost::client {
 
 struct RetryPolicy {
   Duration time_max = std::chrono::seconds(60);  // no new attempt after this
-  // After UNKNOWN_TOPIC_OR_PARTITION: every broker has heard of a new topic by then.
+  // After UNKNOWN_TOPIC_OR_PARTITION: every broker has heard of a new topic by then. It counts from
+  // the first such answer, also beyond time_max: a broker that has just restarted may give one.
   Duration missing_max = std::chrono::seconds(30);
   Duration backoff_first = milliseconds(100);
   Duration backoff_max = std::chrono::seconds(1);
@@ -53,6 +54,8 @@ class Backoff {
   std::optional<Instant> after(const Error& error, Instant now);
   // Whether the next attempt has to look up its broker again.
   bool needs_fresh_lookup() const { return needs_fresh_lookup_; }
+  // Whether the attempts have failed for long enough to be reported.
+  bool is_lasting(Instant now) const { return now >= begin_ + warning_grace; }
 
  private:
   std::optional<Instant> pause(Duration nominal, Instant now);
@@ -63,6 +66,8 @@ class Backoff {
   Random random_;
   Duration next_;
   bool needs_fresh_lookup_ = false;
+  bool has_failed_ = false;
+  std::optional<Instant> missing_since_;
 };
 
 // One attempt. It must be a plain function (or a lambda that is none itself) that calls a named
@@ -75,15 +80,14 @@ using Attempt = std::function<Task<Response>(bool fresh_lookup)>;
 template <class Response>
 Task<Response> run_with_retries(Clock& clock, RetryPolicy policy, std::uint64_t seed,
                                 Attempt<Response> attempt) {
-  const Instant begin = clock.now();
-  Backoff backoff(policy, begin, seed);
+  Backoff backoff(policy, clock.now(), seed);
   while (true) {
     Result<Response> result = co_await attempt(backoff.needs_fresh_lookup());
     const std::optional<Instant> again =
         result.ok() ? backoff.after(first_error(result.value()), clock.now())
                     : backoff.after(result.error(), clock.now());
     if (!again.has_value() || (policy.should_stop && policy.should_stop())) co_return result;
-    if (policy.on_lasting_failure && clock.now() >= begin + warning_grace)
+    if (policy.on_lasting_failure && backoff.is_lasting(clock.now()))
       policy.on_lasting_failure(result.ok() ? explained(first_error(result.value()))
                                             : result.error().text);
     co_await clock.sleep_until(*again);

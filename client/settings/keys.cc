@@ -22,6 +22,7 @@ enum class ValueKind {
   addresses,
   timeout,
   timeout_or_zero,
+  timeout_or_off,
   bytes,
   fraction,
   boolean,
@@ -78,6 +79,7 @@ constexpr std::array basic_keys{
 // Working files often misspell these, because Java ignores unknown keys.
 constexpr std::array further_keys{
     SettingKey{"config.providers"},
+    SettingKey{"connections.max.idle.ms", ValueKind::timeout_or_off},
     SettingKey{"enable.sasl.oauthbearer.unsecure.jwt", ValueKind::boolean},
     SettingKey{"enable.ssl.certificate.verification", ValueKind::boolean},
     SettingKey{"https.ca.location"},
@@ -104,6 +106,7 @@ constexpr std::array further_keys{
     SettingKey{"sasl.oauthbearer.scope"},
     SettingKey{"sasl.oauthbearer.token.command"},
     SettingKey{"sasl.oauthbearer.token.endpoint.url"},
+    SettingKey{"socket.keepalive.enable", ValueKind::boolean},
     SettingKey{"ssl.cipher.suites"},
     SettingKey{"ssl.crl.location"},
     SettingKey{"ssl.curves.list"},
@@ -148,6 +151,8 @@ std::string_view expected_value(ValueKind kind, std::string_view value) {
       return parse_number<int>(value) > 0 ? "" : "a positive number of milliseconds";
     case ValueKind::timeout_or_zero:
       return parse_number<int>(value) >= 0 ? "" : "a number of milliseconds";
+    case ValueKind::timeout_or_off:
+      return parse_number<std::int64_t>(value) ? "" : "a number of milliseconds";
     case ValueKind::bytes:
       return parse_number<std::int64_t>(value) >= 0 ? "" : "a number of bytes";
     case ValueKind::fraction: {

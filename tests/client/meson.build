@@ -22,5 +22,6 @@ test('client', executable('client_test', files(
   'token_source_test.cc',
   'fetcher_test.cc',
   'partitioner_test.cc',
+  'lasting_conditions_test.cc',
 ), override_options: unoptimised, link_with: [test_main, client_world],
   dependencies: [client, minibroker, certificates, simulated_cluster, catch2]))

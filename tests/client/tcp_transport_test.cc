@@ -274,3 +274,31 @@ TEST_CASE("The system clock moves forward and sleeps until its deadline", "[clie
   CHECK(is_awake);
   CHECK(clock.now() >= begin + milliseconds(2));
 }
+
+TEST_CASE("A connection has TCP keepalive only if its options ask for it", "[client]") {
+  TcpWorld world;
+  TcpTransport transport;
+  ManualClock clock{Instant()};
+  ConnectionOptions options;
+  options.enables_keepalive = GENERATE(true, false);
+  const auto opened = std::make_shared<std::optional<Result<std::shared_ptr<Connection>>>>();
+  auto opening = Connection::open(transport, clock, "127.0.0.1", world.port(), options);
+  asio::co_spawn(world.io, store(std::move(opening), opened), asio::detached);
+  tcp::socket peer(world.io);
+  bool has_request = false;
+  world.acceptor.async_accept(peer, [&](const asio::error_code&) {
+    peer.async_wait(tcp::socket::wait_read, [&](const asio::error_code&) { has_request = true; });
+  });
+  while (!has_request) REQUIRE(world.io.run_one_for(std::chrono::seconds(20)) > 0);
+  // The client's socket is the one that is bound to the peer's remote address.
+  int is_on = -1;
+  for (int descriptor = 0; descriptor < 1024; ++descriptor) {
+    tcp::endpoint bound;
+    auto size = static_cast<socklen_t>(bound.capacity());
+    if (getsockname(descriptor, bound.data(), &size) != 0 || bound != peer.remote_endpoint())
+      continue;
+    size = sizeof(is_on);
+    REQUIRE(getsockopt(descriptor, SOL_SOCKET, SO_KEEPALIVE, &is_on, &size) == 0);
+  }
+  CHECK(is_on == (options.enables_keepalive ? 1 : 0));
+}
