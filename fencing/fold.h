@@ -28,8 +28,7 @@ using KeyState = std::optional<std::string_view>;  // nothing: the key has no st
 using NewState = std::optional<std::string>;       // nothing: remove the key
 
 // Each record takes effect exactly once, but the fold may be called for it again after a failure,
-// so it should have no side effects. An exception stops the Processor before that record is
-// committed.
+// so it should have no side effects. An exception makes the record a bad one; see BadRecordPolicy.
 using Fold = std::function<NewState(KeyState state, const InputRecord& record)>;
 
 inline InputRecord to_input_record(const protocol::Record& record, std::int32_t partition) {

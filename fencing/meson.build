@@ -1,4 +1,5 @@
 # The single-writer library.
+meson.get_compiler('cpp').has_header('tsl/robin_set.h', required: true)  # Debian: robin-map-dev
 fencing_lib = static_library('fencing', files(
   'generation_fence.cc',
   'offset_ledger.cc',
@@ -11,12 +12,21 @@ fencing_lib = static_library('fencing', files(
   'processor.cc',
   'processor/async_processor.cc',
   'processor/fenced_store.cc',
+  'processor/flush_limits.cc',
+  'processor/output_buffer.cc',
+  'processor/partition_flush.cc',
+  'processor/partition_recovery.cc',
+  'processor/partition_reporter.cc',
   'processor/partition_task.cc',
   'processor/plain_store.cc',
   'processor/settings.cc',
   'processor/state_store.cc',
   'processor/state_table.cc',
-), dependencies: [client])
+  'processor/status_board.cc',
+  'processor/step_runner.cc',
+  'processor/topic_watch.cc',
+  'status.cc',
+), dependencies: [client, dependency('libxxhash').partial_dependency(compile_args: true)])
 fencing = declare_dependency(link_with: fencing_lib, dependencies: [client])
 
 # The fold of `fencepost worker`.
@@ -30,3 +40,4 @@ fencing_installed = custom_target(output: 'libfencepost-fencing.a',
   input: [fencing_lib, fencing_example_lib], kwargs: installed_archive)
 
 fencing_service = executable('service', 'example/service.cc', dependencies: [fencing])
+fencing_sessions = executable('sessions', 'example/sessions.cc', dependencies: [fencing])

@@ -86,6 +86,12 @@ Task<TakenOver> PartitionOwner::fence_and_read() {
   co_return co_await read_partition_state(cluster_, options_);
 }
 
+Task<void> PartitionOwner::confirm_ownership() {
+  const client::ProducerOutcome written = co_await find_true_leader(producer_, options_);
+  if (!written.ok()) co_return client::error_of(written);
+  co_return Result<void>();
+}
+
 SnapshotWriter& PartitionOwner::writer() {
   CHECK(writer_ != nullptr);
   return *writer_;

@@ -29,8 +29,9 @@ struct PartitionOwnerOptions {
   client::PipelineOptions pipeline = {};
   // Warnings go to recovery.on_warning, or to standard error without one.
   SafetyPolicy safety = warn_only;
-  bool starts_at_end = false;  // of the input, when there are neither snapshots nor an offset
-  Uuid last_input_id = {};     // from an earlier takeover; used when no topic id is stored
+  bool starts_at_end = false;   // of the input, when there are neither snapshots nor an offset
+  Uuid last_input_id = {};      // from an earlier takeover; used when no topic id is stored
+  bool verifies_state = false;  // the caller compares the state with the offset's checksum
 };
 
 struct TakenOver {
@@ -42,7 +43,10 @@ struct TakenOver {
   TopicIds topic_ids = {};
   // Offsets that the snapshots hold belong to a deleted topic: do not skip events by them.
   bool is_input_recreated = false;
-  bool needs_commit = false;  // the group's offset differs in its position or topic ids
+  bool needs_commit = false;           // the group's offset differs in its position or topic ids
+  std::int64_t committed_offset = -1;  // as the group has it
+  std::string offset_metadata = {};
+  bool is_offset_behind = false;  // the snapshots hold input at or after the group's offset
 };
 
 std::string transactional_id_of(const PartitionOwnerOptions& options);
@@ -70,6 +74,13 @@ class PartitionOwner {
 
   // After take_over().
   SnapshotWriter& writer();
+  // After take_over(), while no write is under way. Another aborted write, which succeeds only if
+  // nobody has taken the partition over since. Errors: stalled if not, or if that is unknown.
+  client::Task<void> confirm_ownership();
+  // The base offset of the last acknowledged batch of snapshots; -1 without one.
+  std::int64_t acknowledged_offset() const {
+    return producer_.acknowledged_offset(options_.snapshots);
+  }
 
   // To be awaited within the revoke callback, also during take_over(), whose end it waits for: the
   // group's generation stays valid, and would let a takeover that ends later write. Lets queued

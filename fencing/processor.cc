@@ -16,10 +16,21 @@
 
 namespace fencepost::fencing {
 
+namespace {
+
+constexpr Duration start_backoff = milliseconds(100);
+// `timeout`, and a terminal with a wrapper script, send one request to stop as two signals.
+constexpr Duration repeated_signal_delay = std::chrono::seconds(1);
+
+}  // namespace
+
 class Processor::Runtime {
  public:
-  Runtime(ProcessorOptions options, Fold fold)
-      : options_(std::move(options)), fold_(std::move(fold)) {
+  Runtime(ProcessorOptions options, Fold fold, ContextFold context_fold, TimerCallback on_timer)
+      : options_(std::move(options)),
+        fold_(std::move(fold)),
+        context_fold_(std::move(context_fold)),
+        on_timer_(std::move(on_timer)) {
     if (options_.log) return;
     options_.log = [](LogLevel level, const std::string& line) {
       std::clog << (level == LogLevel::warning ? "warning: " : "") + escape_controls(line) + "\n";
@@ -28,7 +39,21 @@ class Processor::Runtime {
 
   Result<void> run() {
     if (processor_) return invalid_argument("Processor::run() was called twice");
-    if (Result<void> prepared = prepare(); !prepared) return prepared;
+    Result<void> ended = prepare();
+    if (ended) ended = run_event_loop();
+    if (!ended) board_->set_error(ended.error().text);
+    board_->set_phase(ProcessorPhase::stopped);
+    return ended;
+  }
+
+  void post_stop() {
+    asio::post(io_, [this] { stop(); });
+  }
+  [[nodiscard]] const ProcessorCounters& counters() const { return counters_; }
+  [[nodiscard]] ProcessorStatus status() const { return board_->read(clock_.now()); }
+
+ private:
+  Result<void> run_event_loop() {
     asio::signal_set signals(io_);
     if (options_.stops_on_signals) {
       signals.add(SIGINT);
@@ -46,15 +71,12 @@ class Processor::Runtime {
     return *result_;
   }
 
-  void post_stop() {
-    asio::post(io_, [this] { stop(); });
-  }
-  [[nodiscard]] const ProcessorCounters& counters() const { return counters_; }
-
- private:
   Result<void> prepare() {
-    Result<ProcessorSettings> settings = resolve_settings(options_, fold_);
+    Result<ProcessorSettings> settings = context_fold_
+                                             ? resolve_settings(options_, context_fold_, on_timer_)
+                                             : resolve_settings(options_, fold_);
     if (!settings) return settings.error();
+    settings->processor.board = board_;
     transport_ = settings->transport;
     group_client_.emplace(transport_, clock_, settings->bootstrap, settings->client);
     data_client_.emplace(transport_, clock_, settings->bootstrap, settings->client);
@@ -63,17 +85,36 @@ class Processor::Runtime {
     return {};
   }
 
-  // A mistyped address or topic fails at once; later outages are waited out.
+  // Brokers that start with the application get the request timeout to come up.
+  client::Task<void> check_topic(std::string topic) {
+    const Duration patience = data_client_->options().connection.request_timeout;
+    const Instant deadline = clock_.now() + patience;
+    for (bool is_first = true;; is_first = false) {
+      const Result<PartitionCounts> counts =
+          co_await count_partitions(*data_client_, options_.input, topic);
+      if (counts) co_return Result<void>();
+      if (!is_retriable(counts.error()) || clock_.now() >= deadline) co_return counts.error();
+      board_->set_error(counts.error().text);
+      if (is_first)
+        options_.log(LogLevel::warning, counts.error().text + "; waiting up to " +
+                                            std::to_string(to_milliseconds(patience)) +
+                                            " ms for a broker");
+      co_await clock_.sleep_until(clock_.now() + start_backoff);
+    }
+  }
+
+  // A mistyped topic fails at once; outages after the start are waited out.
   client::Task<void> check_and_process() {
-    Result<PartitionCounts> counts =
-        co_await count_partitions(*data_client_, options_.input, options_.snapshots);
-    if (!counts) co_return counts.error();
+    Result<void> checked = co_await check_topic(options_.snapshots);
+    if (checked && !options_.dead_letters.empty())
+      checked = co_await check_topic(options_.dead_letters);
+    if (!checked) co_return checked;
     has_started_ = true;
     co_return co_await processor_->run();
   }
 
   void stop() {
-    is_stopping_ = true;
+    if (!stopping_since_) stopping_since_ = clock_.now();
     processor_->stop();
     if (!has_started_) result_.emplace();
   }
@@ -81,11 +122,12 @@ class Processor::Runtime {
   void await_signal(asio::signal_set& signals) {
     signals.async_wait([this, &signals](const asio::error_code& error, int) {
       if (error) return;
-      if (is_stopping_) {
+      if (stopping_since_ && clock_.now() >= *stopping_since_ + repeated_signal_delay) {
         result_ = Error{ErrorKind::closed, "stopped by a signal before the last flush"};
         return;
       }
-      options_.log(LogLevel::info, "giving the partitions up; a second signal ends at once");
+      if (!stopping_since_)
+        options_.log(LogLevel::info, "giving the partitions up; a second signal ends at once");
       stop();
       await_signal(signals);
     });
@@ -93,6 +135,9 @@ class Processor::Runtime {
 
   ProcessorOptions options_;
   Fold fold_;
+  ContextFold context_fold_;
+  TimerCallback on_timer_;
+  std::shared_ptr<StatusBoard> board_ = std::make_shared<StatusBoard>();
   ProcessorCounters counters_;
   client::SystemClock clock_;
   client::TcpTransport transport_;
@@ -102,11 +147,15 @@ class Processor::Runtime {
   std::optional<AsyncProcessor> processor_;
   std::optional<Result<void>> result_;
   bool has_started_ = false;
-  bool is_stopping_ = false;
+  std::optional<Instant> stopping_since_;
 };
 
 Processor::Processor(ProcessorOptions options, Fold fold)
-    : runtime_(std::make_unique<Runtime>(std::move(options), std::move(fold))) {}
+    : runtime_(std::make_unique<Runtime>(std::move(options), std::move(fold), nullptr, nullptr)) {}
+
+Processor::Processor(ProcessorOptions options, ContextFold fold, TimerCallback on_timer)
+    : runtime_(std::make_unique<Runtime>(std::move(options), nullptr, std::move(fold),
+                                         std::move(on_timer))) {}
 
 Processor::~Processor() = default;
 
@@ -120,6 +169,10 @@ void Processor::stop() {
 
 const ProcessorCounters& Processor::counters() const {
   return runtime_->counters();
+}
+
+ProcessorStatus Processor::status() const {
+  return runtime_->status();
 }
 
 }  // namespace fencepost::fencing

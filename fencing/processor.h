@@ -3,17 +3,22 @@
 #pragma once
 
 #include <chrono>
+#include <concepts>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
+#include "fencing/context.h"
 #include "fencing/fold.h"
 #include "fencing/processor/counters.h"
 #include "fencing/safety_policy.h"
+#include "fencing/status.h"
 #include "fencing/stored_positions.h"
 #include "protocol/base/result.h"
 #include "protocol/base/time.h"
@@ -28,18 +33,32 @@ enum class Fence {
 enum class LogLevel { info, warning };
 using LogCallback = std::function<void(LogLevel level, const std::string& line)>;
 
-// Changed keys are committed when the first of these limits is reached. A partition's input is not
-// read during a flush, so the limits are also the back-pressure.
+// Changed keys are committed when the first of these limits is reached. A partition is not folded
+// during its flush, so the limits are also the back-pressure. Flushes that come near the
+// transaction timeout, as under a producer quota, are made smaller.
 struct FlushPolicy {
   Duration interval = std::chrono::milliseconds(100);  // since the oldest uncommitted change
   std::size_t keys_max = 100'000;                      // 0: no limit
-  std::size_t bytes_max = std::size_t{16} << 20;       // of changed keys and their states
+  std::size_t bytes_max = std::size_t{16} << 20;       // of changed keys, their states and output
   Duration offset_interval = std::chrono::seconds(5);  // for input that changed no key
 };
 
 // Reads, from a snapshot's value, the offset and leader epoch of the last record folded into it.
 // Returns nothing for a value that is no snapshot.
 using SourceInValue = std::function<std::optional<SnapshotSource>(std::string_view value)>;
+
+// What to do with a record or a timer whose callback throws, or whose snapshot or output a topic
+// refuses, for example as too large. Everything before it is committed in each case.
+enum class BadRecordPolicy {
+  stop,         // run() returns an error that names it
+  pause,        // its partition waits until it is next assigned; the others continue
+  skip,         // it has no effect
+  dead_letter,  // as skip, and it is copied to a topic in the same transaction
+};
+
+// Called before a commit of `offset` on an input partition. An error or an exception commits
+// nothing: the records since the last commit are folded again, after a pause.
+using CommitHook = std::function<Result<void>(std::int32_t partition, std::int64_t offset)>;
 
 struct ProcessorOptions {
   std::string input;
@@ -50,28 +69,42 @@ struct ProcessorOptions {
   FlushPolicy flush = {};
   SafetyPolicy safety = {};
   LogCallback log = {};          // default: standard error
-  bool stops_on_signals = true;  // SIGINT and SIGTERM stop run(); a second signal ends it at once
+  bool stops_on_signals = true;  // SIGINT and SIGTERM stop run(); a later signal ends it at once
   // For snapshots written without the fencepost.input header. If unset, they are refused.
   SourceInValue source_in_value = {};
   Fence fence = Fence::generation;
+  BadRecordPolicy on_bad_record = BadRecordPolicy::stop;
+  std::string dead_letters = {};  // the topic for BadRecordPolicy::dead_letter
+  CommitHook before_commit = {};
+  // A takeover without progress for this long ends run() with its diagnosis. Default: it retries.
+  std::optional<Duration> recovery_timeout = std::nullopt;
 };
 
 class Processor {
  public:
   Processor(ProcessorOptions options, Fold fold);
+  Processor(ProcessorOptions options, ContextFold fold, TimerCallback on_timer);
+  // A fold with a context and without timers. What can be a Fold is always taken as one.
+  template <class Function>
+  requires(!std::convertible_to<Function, Fold> && std::convertible_to<Function, ContextFold>)
+      Processor(ProcessorOptions options, Function fold)
+      : Processor(std::move(options), ContextFold(std::move(fold)), TimerCallback()) {}
   ~Processor();
   Processor(const Processor&) = delete;
   Processor& operator=(const Processor&) = delete;
 
   // Processes on this thread until stop(), then flushes and leaves the group. Call it once.
   // Transient failures are logged and retried without limit. Errors: invalid_argument or io for a
-  // wrong setting; cannot_connect when no broker responds at the start; refused for a missing topic
-  // or ACL, by the safety policy, or after an exception from the fold; malformed for a foreign
-  // snapshot; closed after a second signal. The committed state is consistent in every case.
+  // wrong setting; cannot_connect when no broker responds within request.timeout.ms of the start;
+  // refused for a missing topic or ACL, by the safety policy, or for a bad record; stalled after
+  // recovery_timeout; malformed for a foreign snapshot; closed after a second signal. The committed
+  // state is consistent in every case.
   Result<void> run();
   // May be called from any thread, from the fold, and before run().
   void stop();
   [[nodiscard]] const ProcessorCounters& counters() const;
+  // May be called from any thread and at any time, also while a fold is stuck.
+  [[nodiscard]] ProcessorStatus status() const;
 
  private:
   class Runtime;

@@ -1,5 +1,5 @@
-// What to do when the topics or the group's offsets no longer guarantee an exact state. The
-// defaults refuse: the owner stops with an error that names the condition, and writes nothing.
+// What to do when the topics or the group's offsets no longer guarantee an exact state. An owner
+// that refuses stops with an error that names the condition, and writes nothing.
 #pragma once
 
 namespace fencepost::fencing {
@@ -10,16 +10,21 @@ enum class OffsetReset {
   latest,    // the end of the input; the records before it are skipped
 };
 
+enum class AddedPartitions { warn, refuse };
+
 struct SafetyPolicy {
   // There are snapshots but no committed offset, as after offsets.retention.minutes. Replaying
   // input can bring back a removed key whose tombstone has been compacted away.
   OffsetReset on_missing_offset = OffsetReset::refuse;
-  // Records are gone: the offset is out of range, the input was truncated, or either topic was
-  // deleted and recreated.
+  // Records are gone: the offset is out of range, the input was truncated, either topic was
+  // deleted and recreated, or the snapshots do not match the checksum committed with the offset.
   OffsetReset on_data_loss = OffsetReset::refuse;
   // Whether the snapshot topic must be verified to have cleanup.policy=compact, and a recovery must
   // end within its delete.retention.ms. If false, a violation is a warning.
   bool requires_compaction = true;
+  // The input has more partitions than when its state was written. A key that producers now send to
+  // another partition starts again without state. Only a Processor checks this.
+  AddedPartitions on_added_partitions = AddedPartitions::warn;
 };
 
 // Continues in every case, with a warning.

@@ -39,6 +39,8 @@ struct Waiter {
   std::optional<WriteOutcome> outcome;
   std::vector<protocol::NewRecord> records;  // of a checkpoint
   std::optional<InputPosition> covered;      // by these records
+  OutputRecords output;
+  std::string offset_metadata;
 };
 
 using Waiters = std::vector<std::shared_ptr<Waiter>>;
@@ -60,19 +62,18 @@ WriteStatus status_of(const ProducerOutcome& outcome) {
   return WriteStatus::refused;
 }
 
-// Whether one record can be the reason, and the others be written without it.
+WriteOutcome write_outcome_of(const ProducerOutcome& outcome) {
+  return {status_of(outcome), outcome.error_code, outcome.text};
+}
+
+}  // namespace
+
 bool is_for_one_record(protocol::ErrorCode code) {
   return code == protocol::ErrorCode::message_too_large ||
          code == protocol::ErrorCode::record_list_too_large ||
          code == protocol::ErrorCode::invalid_record ||
          code == protocol::ErrorCode::invalid_timestamp;
 }
-
-WriteOutcome write_outcome_of(const ProducerOutcome& outcome) {
-  return {status_of(outcome), outcome.error_code, outcome.text};
-}
-
-}  // namespace
 
 std::string_view to_string(WriteStatus status) {
   switch (status) {
@@ -155,11 +156,10 @@ struct SnapshotWriter::State {
 namespace {
 
 template <class State>
-asio::awaitable<FencedBegin> begin_transaction(std::shared_ptr<State> state,
-                                               InputPosition position) {
+asio::awaitable<FencedBegin> begin_transaction(std::shared_ptr<State> state, InputPosition position,
+                                               const std::string& metadata) {
   std::vector<client::CommittedOffset> offsets;
-  offsets.push_back({state->options.input, position.offset, position.leader_epoch,
-                     state->options.offset_metadata});
+  offsets.push_back({state->options.input, position.offset, position.leader_epoch, metadata});
   return state->fence.begin(state->producer, std::move(offsets));
 }
 
@@ -175,6 +175,11 @@ asio::awaitable<ProducerOutcome> transact(std::shared_ptr<State> state, Producer
         producer.append(state->options.snapshots, record);
         if (!producer.has_room()) co_await producer.wait_for_room();
       }
+      for (const auto& output : member->output)
+        for (const protocol::NewRecord& record : output.second) {
+          producer.append(output.first, record);
+          if (!producer.has_room()) co_await producer.wait_for_room();
+        }
       if (!member->snapshot.has_value()) continue;
       protocol::NewRecord record;
       record.timestamp = protocol::no_timestamp;
@@ -196,8 +201,10 @@ template <class State>
 asio::awaitable<WriteOutcome> commit_members(std::shared_ptr<State> state, Waiters members) {
   bool wants_offset = state->is_due();
   std::optional<InputPosition> covered;
+  std::string metadata = state->options.offset_metadata;
   for (const std::shared_ptr<Waiter>& member : members) {
     if (member->covered) covered = member->covered;
+    if (!member->offset_metadata.empty()) metadata = member->offset_metadata;
     if (!member->snapshot.has_value())
       wants_offset = true;
     else
@@ -211,7 +218,7 @@ asio::awaitable<WriteOutcome> commit_members(std::shared_ptr<State> state, Waite
     }
     const InputPosition position =
         covered.value_or(wants_offset ? state->ledger.committable() : state->ledger.committed());
-    const FencedBegin begun = co_await begin_transaction(state, position);
+    const FencedBegin begun = co_await begin_transaction(state, position, metadata);
     if (begun.verdict.outcome == FenceOutcome::unknown_generation) {
       result = WriteOutcome{WriteStatus::unknown_generation};
       result.text = begun.outcome.text;
@@ -332,9 +339,15 @@ asio::awaitable<std::vector<WriteOutcome>> SnapshotWriter::write_all(
 
 asio::awaitable<WriteOutcome> SnapshotWriter::checkpoint(std::vector<protocol::NewRecord> records,
                                                          InputPosition position) {
+  return commit({std::move(records), position});
+}
+
+asio::awaitable<WriteOutcome> SnapshotWriter::commit(Checkpoint checkpoint) {
   auto waiter = std::make_shared<Waiter>(std::make_shared<Turn>(state_->executor));
-  waiter->records = std::move(records);
-  waiter->covered = position;
+  waiter->records = std::move(checkpoint.snapshots);
+  waiter->covered = checkpoint.position;
+  waiter->output = std::move(checkpoint.output);
+  waiter->offset_metadata = std::move(checkpoint.offset_metadata);
   if (state_->is_closed)
     refuse_as_closed(*waiter);
   else

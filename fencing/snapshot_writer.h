@@ -5,6 +5,7 @@
 
 #include <asio/any_io_executor.hpp>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -57,6 +58,19 @@ struct [[nodiscard]] WriteOutcome {
   }
 };
 
+// Whether one record can be the reason, and the others be written without it.
+bool is_for_one_record(protocol::ErrorCode code);
+
+using OutputRecords = std::map<TopicPartition, std::vector<protocol::NewRecord>>;
+
+// The content of one transaction.
+struct Checkpoint {
+  std::vector<protocol::NewRecord> snapshots;
+  InputPosition position = 0;
+  std::string offset_metadata = {};  // empty: that of the options
+  OutputRecords output = {};         // for other topics
+};
+
 struct SnapshotWriterOptions {
   TopicPartition snapshots;
   TopicPartition input;
@@ -96,6 +110,8 @@ class SnapshotWriter {
   // position. Tombstones are safe here, because the snapshots never lead the offset.
   [[nodiscard]] asio::awaitable<WriteOutcome> checkpoint(std::vector<protocol::NewRecord> records,
                                                          InputPosition position);
+  // The same with output and the offset's metadata.
+  [[nodiscard]] asio::awaitable<WriteOutcome> commit(Checkpoint checkpoint);
   // All input below the position is in snapshots for which write() was called. Its offset becomes
   // committable once these are committed, and is committed when the interval is over: it never
   // leads the snapshots. A write that was not committed holds it back until its key is written.

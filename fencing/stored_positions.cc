@@ -1,6 +1,8 @@
 #include "fencing/stored_positions.h"
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 
 #include "protocol/base/text.h"
 
@@ -12,12 +14,43 @@ auto find_source_header(const protocol::Record& snapshot) {
   return std::ranges::find(snapshot.headers, source_header_name, &protocol::RecordHeader::key);
 }
 
+template <class Number>
+void append_number(std::string& text, Number number) {
+  std::array<char, 20> digits{};
+  text.append(digits.data(),
+              std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr);
+}
+
+std::string checksum_text(std::uint64_t checksum) {
+  std::array<std::uint8_t, sizeof checksum> bytes{};
+  store_big_endian(bytes.data(), checksum);
+  return to_hex(bytes);
+}
+
+std::optional<std::uint64_t> parse_checksum(const std::string& text) {
+  std::uint64_t checksum = 0;
+  const char* const end = text.data() + text.size();
+  const std::from_chars_result parsed = std::from_chars(text.data(), end, checksum, 16);
+  if (parsed.ec != std::errc() || parsed.ptr != end) return std::nullopt;
+  return checksum;
+}
+
 }  // namespace
+
+void format_source(std::string& text, std::int64_t offset, std::int32_t leader_epoch,
+                   std::string_view topic_id) {
+  text.clear();
+  append_number(text, offset);
+  text += ':';
+  append_number(text, leader_epoch);
+  text += ':';
+  text += topic_id;
+}
 
 protocol::RecordHeader source_header(std::int64_t offset, std::int32_t leader_epoch,
                                      std::string_view topic_id) {
-  std::string text = std::to_string(offset);
-  text.append(":").append(std::to_string(leader_epoch)).append(":").append(topic_id);
+  std::string text;
+  format_source(text, offset, leader_epoch, topic_id);
   return {std::string(source_header_name), SharedBytes::copy_of(text)};
 }
 
@@ -48,6 +81,29 @@ TopicIds parse_offset_metadata(std::string_view metadata) {
   const std::vector<std::string> fields = split_at(metadata, ':');
   if (fields.size() < 3 || fields[0] != "fencepost") return {};
   return {parse_uuid(fields[1]).value_or(Uuid()), parse_uuid(fields[2]).value_or(Uuid())};
+}
+
+std::string to_string(const StateDigest& digest) {
+  return std::to_string(digest.keys) + (digest.keys == 1 ? " key" : " keys") + " with checksum " +
+         checksum_text(digest.checksum);
+}
+
+std::string to_offset_metadata(const TopicIds& ids, const CommittedState& state) {
+  return to_offset_metadata(ids) + ":" + std::to_string(state.digest.keys) + ":" +
+         checksum_text(state.digest.checksum) + ":" + std::to_string(state.flush_number) + ":" +
+         std::to_string(state.input_partitions);
+}
+
+std::optional<CommittedState> parse_committed_state(std::string_view metadata) {
+  const std::vector<std::string> fields = split_at(metadata, ':');
+  if (fields.size() < 7 || fields[0] != "fencepost") return std::nullopt;
+  const auto keys = parse_number<std::int64_t>(fields[3]);
+  const std::optional<std::uint64_t> checksum = parse_checksum(fields[4]);
+  const auto flush_number = parse_number<std::int64_t>(fields[5]);
+  const auto partitions = parse_number<std::int32_t>(fields[6]);
+  if (!keys || !checksum || !flush_number || *flush_number == INT64_MAX || !partitions)
+    return std::nullopt;
+  return CommittedState{{*keys, *checksum}, *flush_number, *partitions};
 }
 
 }  // namespace fencepost::fencing

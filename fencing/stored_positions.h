@@ -1,5 +1,5 @@
-// The two stored formats that tie snapshots to their input: a record header, and the metadata of
-// the group's offset. Both are text; readers ignore fields appended after the known ones.
+// The stored formats that tie snapshots to their input: record headers, and the metadata of the
+// group's offset. All are text; readers ignore fields appended after the known ones.
 #pragma once
 
 #include <cstdint>
@@ -13,11 +13,17 @@
 
 namespace fencepost::fencing {
 
-// The key of the aborted record with which a takeover confirms the partition's leader.
+// The key of the aborted record with which a takeover confirms the partition's leader, and of the
+// tombstone that carries the input position of a flush whose last output changed no key.
 inline constexpr std::string_view takeover_probe_key = "__fencepost_takeover";
 
 // Its value is "OFFSET:LEADER_EPOCH:TOPIC_ID".
 inline constexpr std::string_view source_header_name = "fencepost.input";
+
+// The key's timer, in milliseconds since 1970.
+inline constexpr std::string_view timer_header_name = "fencepost.timer";
+// The number of the flush, on its last snapshot and on its last record.
+inline constexpr std::string_view flush_header_name = "fencepost.flush";
 
 // The input record that last changed a key. A snapshot with this header also promises that all
 // input up to that record is in the committed snapshots, whatever its key.
@@ -31,6 +37,9 @@ struct SnapshotSource {
 // `topic_id` is to_string() of the input's id.
 protocol::RecordHeader source_header(std::int64_t offset, std::int32_t leader_epoch,
                                      std::string_view topic_id);
+// Replaces `text` with the value of that header.
+void format_source(std::string& text, std::int64_t offset, std::int32_t leader_epoch,
+                   std::string_view topic_id);
 bool has_source(const protocol::Record& snapshot);
 // Error malformed when the header is missing or cannot be parsed.
 Result<SnapshotSource> source_of(const protocol::Record& snapshot);
@@ -45,6 +54,31 @@ struct TopicIds {
 std::string to_offset_metadata(const TopicIds& ids);
 // Zero ids for metadata that another program wrote.
 TopicIds parse_offset_metadata(std::string_view metadata);
+
+struct StateDigest {
+  std::int64_t keys = 0;
+  // The sum over all keys, modulo 2^64, of XXH3-64(state) with the seed XXH3-64(key) + timer.
+  std::uint64_t checksum = 0;
+  bool operator==(const StateDigest&) const = default;
+};
+
+// "3 keys with checksum 00c0ffee00c0ffee"
+std::string to_string(const StateDigest& digest);
+
+// What a Processor commits with an offset, after the topic ids.
+struct CommittedState {
+  StateDigest digest;
+  // Of the last flush that wrote snapshots. A higher one in the snapshots shows that the offset
+  // lags, even if only timers have changed keys since.
+  std::int64_t flush_number = 0;
+  std::int32_t input_partitions = 0;
+  bool operator==(const CommittedState&) const = default;
+};
+
+// "fencepost:INPUT_ID:SNAPSHOTS_ID:KEYS:CHECKSUM:FLUSH:INPUT_PARTITIONS"
+std::string to_offset_metadata(const TopicIds& ids, const CommittedState& state);
+// Nothing for the metadata of an earlier release or of another program.
+std::optional<CommittedState> parse_committed_state(std::string_view metadata);
 
 // Whether both ids are known and differ.
 inline bool is_recreated(const Uuid& before, const Uuid& now) {

@@ -130,15 +130,17 @@ Task<InputPosition> resume_position(client::ClusterClient& cluster,
 // The cleaner may drop a tombstone after delete.retention.ms, when the value before it has been
 // read.
 Task<Recovery> recover_from_compacted_topic(client::ClusterClient& cluster,
-                                            const PartitionOwnerOptions& options) {
+                                            const PartitionOwnerOptions& options,
+                                            bool has_checksum) {
   Result<TopicCheck> check = co_await check_snapshot_topic(cluster, options.snapshots);
   if (!check) co_return check.error();
   const bool is_strict = options.safety.requires_compaction;
   if (!check->problem.empty() && is_strict) co_return Error{ErrorKind::refused, check->problem};
   if (!check->problem.empty()) warn_of_risk(options, check->problem);
   const Instant begin = cluster.clock().now();
-  Result<Recovery> recovery =
-      co_await recover_snapshots(cluster, options.snapshots, options.recovery);
+  RecoveryOptions reading = options.recovery;
+  if (has_checksum) reading.warns_of_log_start = false;
+  Result<Recovery> recovery = co_await recover_snapshots(cluster, options.snapshots, reading);
   const std::int64_t elapsed_ms = to_milliseconds(cluster.clock().now() - begin);
   if (!recovery || elapsed_ms <= check->delete_retention_ms) co_return recovery;
   const std::string text = "the recovery of " + to_string(options.snapshots) +
@@ -195,7 +197,8 @@ Task<TakenOver> read_partition_state(client::ClusterClient& cluster,
   if (!committed) co_return committed.error();
   TakenOver taken;
   taken.topic_ids.input = cluster.topic_id(options.input.topic);
-  Result<Recovery> recovery = co_await recover_from_compacted_topic(cluster, options);
+  const bool has_checksum = options.verifies_state && parse_committed_state(committed->metadata);
+  Result<Recovery> recovery = co_await recover_from_compacted_topic(cluster, options, has_checksum);
   if (!recovery) co_return recovery.error();
   taken.recovery = std::move(*recovery);
   taken.topic_ids.snapshots = cluster.topic_id(options.snapshots.topic);
@@ -208,6 +211,10 @@ Task<TakenOver> read_partition_state(client::ClusterClient& cluster,
   Result<InputPosition> position = co_await resume_position(cluster, options, *committed, taken);
   if (!position) co_return position.error();
   taken.position = *position;
+  taken.committed_offset = committed->offset;
+  taken.offset_metadata = committed->metadata;
+  taken.is_offset_behind =
+      is_later(folded_position(taken), InputPosition(committed->offset, committed->leader_epoch));
   const bool is_first_start = committed->offset < 0 && taken.recovery.records_read == 0;
   taken.needs_commit =
       is_first_start ? options.starts_at_end

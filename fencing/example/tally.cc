@@ -54,6 +54,15 @@ NewState fold_tally(KeyState state, const InputRecord& record) {
                         {record.offset, record.value.value_or(""), record.leader_epoch}));
 }
 
+ContextFold fold_tally_with_output(std::string topic) {
+  return [topic = std::move(topic)](KeyState state, const InputRecord& record, Context& context) {
+    NewState next = fold_tally(state, record);
+    const std::string_view text = next.value();
+    context.emit(topic, record.key, text.substr(0, text.find(" last_offset=")));
+    return next;
+  };
+}
+
 std::optional<SnapshotSource> source_in_tally(std::string_view value) {
   const std::optional<Tally> tally = parse_tally(value);
   if (!tally) return std::nullopt;

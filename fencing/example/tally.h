@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "fencing/fold.h"
+#include "fencing/context.h"
 #include "fencing/stored_positions.h"
 
 namespace fencepost::fencing::example {
@@ -37,6 +37,8 @@ std::optional<Tally> parse_tally(std::string_view text);
 
 // The fold of `fencepost worker`. Throws std::invalid_argument for a state that is no tally.
 NewState fold_tally(KeyState state, const InputRecord& record);
+// The same, and it emits "count=3 sum=12" with the record's key for every record.
+ContextFold fold_tally_with_output(std::string topic);
 // For ProcessorOptions::source_in_value: tallies of format 1 have no header.
 std::optional<SnapshotSource> source_in_tally(std::string_view value);
 

@@ -5,14 +5,29 @@
 
 namespace fencepost::fencing {
 
+namespace {
+
+AsyncProcessorOptions with_names(AsyncProcessorOptions options) {
+  const client::GroupMemberOptions& member = options.membership.member;
+  options.task.owner.group_id = member.group_id;
+  if (!member.topics.empty()) options.task.owner.input.topic = member.topics.front();
+  return options;
+}
+
+}  // namespace
+
 AsyncProcessor::AsyncProcessor(asio::any_io_executor executor, client::ClusterClient& group_client,
                                client::ClusterClient& data_client, AsyncProcessorOptions options,
                                ProcessorCounters& counters)
     : executor_(std::move(executor)),
+      group_client_(group_client),
       data_client_(data_client),
-      options_(std::move(options)),
-      counters_(counters),
-      membership_(group_client, options_.membership, callbacks()) {}
+      options_(with_names(std::move(options))),
+      services_(std::make_shared<TaskServices>(executor_, data_client, options_.task,
+                                               options_.board, counters)),
+      membership_(group_client, options_.membership, callbacks()),
+      changed_(executor_),
+      watch_ended_(executor_) {}
 
 client::RebalanceCallbacks AsyncProcessor::callbacks() {
   client::RebalanceCallbacks callbacks;
@@ -22,15 +37,64 @@ client::RebalanceCallbacks AsyncProcessor::callbacks() {
   return callbacks;
 }
 
+void AsyncProcessor::set_warning_handlers(bool is_on) {
+  std::function<void(const std::string&)> handler;
+  if (is_on)
+    handler = [board = services_->board, log = options_.task.log](const std::string& text) {
+      board->set_error(text);
+      log(LogLevel::warning, text);
+    };
+  group_client_.set_warning_handler(handler);
+  data_client_.set_warning_handler(handler);
+}
+
 client::Task<void> AsyncProcessor::run() {
+  set_warning_handlers(true);
+  asio::co_spawn(executor_, watch_membership(),
+                 [this](const std::exception_ptr&) { watch_ended_.set(); });
   Result<void> ended = co_await membership_.run();
-  if (failure_) co_return *failure_;
+  has_ended_ = true;
+  changed_.set();
+  co_await watch_ended_.wait();
+  co_await services_->fetcher.shut_down();
+  set_warning_handlers(false);
+  kept_.clear();
+  if (failure_) ended = *failure_;
+  if (!ended) services_->board->set_error(ended.error().text);
+  services_->board->set_phase(ProcessorPhase::stopped);
   co_return ended;
+}
+
+// No callback reports an empty assignment.
+asio::awaitable<void> AsyncProcessor::watch_membership() {
+  client::Clock& clock = data_client_.clock();
+  // A rebalance may wait for a slow member.
+  const Duration stall_time = options_.membership.member.session_timeout + StatusBoard::stall_time;
+  while (!has_ended_) {
+    changed_.reset();
+    const bool has_joined = membership_.joins() > joins_at_revocation_ &&
+                            membership_.metadata().generation != client::unknown_generation;
+    if (has_joined && tasks_.empty()) kept_.clear();
+    const bool is_eager = options_.membership.protocol == client::GroupProtocol::eager;
+    const bool is_member = has_joined || (!is_eager && membership_.metadata().generation !=
+                                                           client::unknown_generation);
+    if (is_member || !tasks_.empty())
+      services_->board->set_phase(ProcessorPhase::running);
+    else
+      services_->board->set_phase(ProcessorPhase::joining, clock.now() + stall_time);
+    if (tasks_.empty())
+      co_await client::wait_until(changed_, clock, clock.now() + std::chrono::seconds(1));
+    else
+      co_await changed_.wait();
+  }
+}
+
+ProcessorStatus AsyncProcessor::status() const {
+  return services_->board->read(data_client_.clock().now());
 }
 
 void AsyncProcessor::start_task(const TopicPartition& input) {
   PartitionTaskOptions options = options_.task;
-  options.owner.group_id = options_.membership.member.group_id;
   options.owner.input = input;
   options.owner.snapshots.partition = input.partition;
   options.owner.pipeline.seed += static_cast<std::uint64_t>(input.partition);
@@ -41,8 +105,8 @@ void AsyncProcessor::start_task(const TopicPartition& input) {
     const auto make = options_.fence == Fence::generation ? make_fenced_store : make_plain_store;
     return make(executor_, data_client_, live, owner);
   };
-  const auto task = std::make_shared<PartitionTask>(executor_, data_client_, std::move(options),
-                                                    live, std::move(make_store), counters_);
+  const auto task = std::make_shared<PartitionTask>(executor_, services_, std::move(options), live,
+                                                    std::move(make_store), kept_[input]);
   tasks_[input] = task;
   asio::co_spawn(executor_, task->run(),
                  [this, task](const std::exception_ptr& thrown, const Result<void>& ended) {
@@ -55,15 +119,21 @@ void AsyncProcessor::start_task(const TopicPartition& input) {
 
 asio::awaitable<void> AsyncProcessor::start_tasks(Partitions partitions) {
   for (const TopicPartition& input : partitions) start_task(input);
+  kept_.clear();
+  changed_.set();
   co_return;
 }
 
 asio::awaitable<void> AsyncProcessor::stop_tasks(Partitions partitions, bool is_lost) {
+  const bool may_return = is_lost || options_.membership.protocol == client::GroupProtocol::eager;
   for (const TopicPartition& input : partitions) tasks_.at(input)->stop(is_lost);
   for (const TopicPartition& input : partitions) {
     co_await tasks_.at(input)->wait_until_stopped();
+    if (may_return) kept_[input] = tasks_.at(input)->state();
     tasks_.erase(input);
   }
+  joins_at_revocation_ = membership_.joins();
+  changed_.set();
 }
 
 }  // namespace fencepost::fencing

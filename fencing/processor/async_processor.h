@@ -16,6 +16,7 @@ struct AsyncProcessorOptions {
   client::GroupMembershipOptions membership;  // with the group id and the input topic
   PartitionTaskOptions task;                  // with owner.snapshots.topic
   Fence fence = Fence::generation;
+  std::shared_ptr<StatusBoard> board = nullptr;  // default: one of its own
 };
 
 class AsyncProcessor {
@@ -23,7 +24,7 @@ class AsyncProcessor {
   using Tasks = std::map<TopicPartition, std::shared_ptr<PartitionTask>>;
 
   // Two clients of the same cluster, so that a rebalance does not hold up the producers. They and
-  // the counters must outlive run().
+  // the counters must outlive run(), which sets their warning handlers.
   AsyncProcessor(asio::any_io_executor executor, client::ClusterClient& group_client,
                  client::ClusterClient& data_client, AsyncProcessorOptions options,
                  ProcessorCounters& counters);
@@ -34,6 +35,8 @@ class AsyncProcessor {
 
   [[nodiscard]] const client::GroupMembership& membership() const { return membership_; }
   [[nodiscard]] const Tasks& tasks() const { return tasks_; }
+  // May be called from any thread that may read the clock.
+  [[nodiscard]] ProcessorStatus status() const;
 
  private:
   using Partitions = std::vector<TopicPartition>;
@@ -42,14 +45,23 @@ class AsyncProcessor {
   void start_task(const TopicPartition& input);
   asio::awaitable<void> start_tasks(Partitions partitions);
   asio::awaitable<void> stop_tasks(Partitions partitions, bool is_lost);
+  asio::awaitable<void> watch_membership();
+  void set_warning_handlers(bool is_on);
 
   asio::any_io_executor executor_;
+  client::ClusterClient& group_client_;
   client::ClusterClient& data_client_;
   AsyncProcessorOptions options_;
-  ProcessorCounters& counters_;
+  std::shared_ptr<TaskServices> services_;
   client::GroupMembership membership_;
   Tasks tasks_;
+  // Of partitions that were lost, or revoked by an eager rebalance, until the next assignment.
+  std::map<TopicPartition, std::shared_ptr<PartitionState>> kept_;
+  int joins_at_revocation_ = 0;
   std::optional<Error> failure_;  // of the first task that failed
+  bool has_ended_ = false;
+  client::Event changed_;  // tasks_ or has_ended_
+  client::Event watch_ended_;
 };
 
 }  // namespace fencepost::fencing

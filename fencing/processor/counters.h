@@ -21,6 +21,14 @@ struct ProcessorCounters {
   Counter lost_partitions = 0;   // taken away without a revocation
   Counter truncations = 0;       // detected in either topic
   Counter partitions = 0;        // being processed now
+  Counter outputs = 0;           // committed records from emit(), and dead letters
+  Counter timers = 0;            // fired and committed
+  Counter bad_records = 0;       // skipped or written as dead letters, and committed
+  Counter restored = 0;          // snapshots read by takeovers
+  Counter verified_takeovers = 0;
+  Counter unverified_takeovers = 0;
+  Counter state_mismatches = 0;  // takeovers that found snapshots lost
+  Counter shrunk_flushes = 0;    // how often a slow flush lowered the size limit
 };
 
 }  // namespace fencepost::fencing

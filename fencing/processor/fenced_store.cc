@@ -19,6 +19,14 @@ class FencedStore : public StateStore {
                                            InputPosition position) override {
     return owner_.writer().checkpoint(std::move(records), position);
   }
+  asio::awaitable<WriteOutcome> commit_flush(Checkpoint flush, bool) override {
+    return owner_.writer().commit(std::move(flush));
+  }
+  [[nodiscard]] bool is_transactional() const override { return true; }
+  client::Task<void> confirm_ownership() override { return owner_.confirm_ownership(); }
+  [[nodiscard]] std::int64_t acknowledged_offset() const override {
+    return owner_.acknowledged_offset();
+  }
   void advance(InputPosition position) override { owner_.writer().advance(position); }
   void rewind(InputPosition position) override { owner_.writer().rewind(position); }
   asio::awaitable<WriteOutcome> commit_when_due() override {

@@ -36,6 +36,7 @@ class PlainStore : public StateStore {
         options_(std::move(options)),
         producer_(std::move(executor), cluster, plain_producer(options_)),
         group_(cluster, group_of(options_)) {
+    options_.verifies_state = false;
     // Without a transaction, the first snapshots are written before any offset is.
     if (options_.safety.on_missing_offset == OffsetReset::refuse)
       options_.safety.on_missing_offset = OffsetReset::earliest;
@@ -59,6 +60,14 @@ class PlainStore : public StateStore {
     if (!flushed.ok()) co_return write_outcome_of(flushed, WriteStatus::unknown_outcome);
     position_ = position;
     co_return co_await commit_when_due();
+  }
+
+  // Output always comes with snapshots, whose flush sends it too.
+  asio::awaitable<WriteOutcome> commit_flush(Checkpoint flush, bool is_last) override {
+    for (auto& [partition, records] : flush.output)
+      for (protocol::NewRecord& it : records) producer_.append(partition, std::move(it));
+    flush.output.clear();
+    return StateStore::commit_flush(std::move(flush), is_last);
   }
 
   asio::awaitable<std::vector<WriteOutcome>> write_all(std::vector<Snapshot> snapshots) override {

@@ -14,6 +14,7 @@ namespace {
 
 constexpr auto consumer_keys = std::to_array<std::string_view>({
     "auto.offset.reset",
+    "fetch.max.bytes",
     "fetch.max.wait.ms",
     "group.id",
     "group.instance.id",
@@ -23,6 +24,7 @@ constexpr auto consumer_keys = std::to_array<std::string_view>({
     "max.poll.interval.ms",
     "metadata.max.age.ms",
     "partition.assignment.strategy",
+    "queued.max.messages.kbytes",
     "session.timeout.ms",
     "socks5.proxy",
     "transactional.id.prefix",
@@ -133,12 +135,33 @@ Result<void> resolve_connection(const client::Configuration& configuration,
   return {};
 }
 
-}  // namespace
-
-Result<ProcessorSettings> resolve_settings(const ProcessorOptions& options, Fold fold) {
-  if (!fold) return invalid_argument("a Processor needs a fold");
+Result<void> check_options(const ProcessorOptions& options) {
   if (options.input.empty() || options.snapshots.empty())
     return invalid_argument("a Processor needs an input topic and a snapshot topic");
+  if (options.dead_letters.empty() == (options.on_bad_record == BadRecordPolicy::dead_letter))
+    return invalid_argument("a dead-letter topic and the policy dead_letter need each other");
+  if (options.dead_letters == options.input || options.dead_letters == options.snapshots)
+    return invalid_argument("the dead-letter topic cannot be the input or the snapshot topic");
+  if (options.recovery_timeout && *options.recovery_timeout <= Duration())
+    return invalid_argument("the recovery timeout must be longer than 0 s");
+  return {};
+}
+
+void read_fetch_settings(ConsumerSettings& consumer, PartitionTaskOptions& task) {
+  task.fetch_wait = milliseconds(consumer.number("fetch.max.wait.ms", 100));
+  std::int32_t& partition_bytes = task.owner.recovery.fetch_bytes_max;
+  partition_bytes = consumer.number("max.partition.fetch.bytes", partition_bytes);
+  client::FetcherOptions& fetcher = task.fetcher;
+  fetcher.response_bytes_max = consumer.number("fetch.max.bytes", fetcher.response_bytes_max);
+  const std::int32_t kibibytes = consumer.number(
+      "queued.max.messages.kbytes", static_cast<std::int32_t>(fetcher.buffered_bytes_max >> 10));
+  fetcher.buffered_bytes_max = static_cast<std::size_t>(kibibytes) << 10;
+}
+
+// `task` has the application's callbacks.
+Result<ProcessorSettings> resolve(const ProcessorOptions& options, PartitionTaskOptions task) {
+  if (!task.fold && !task.context_fold) return invalid_argument("a Processor needs a fold");
+  if (Result<void> checked = check_options(options); !checked) return checked.error();
   client::Configuration configuration;
   ConsumerSettings consumer(configuration.settings());
   if (Result<void> read = read_settings(options, configuration, consumer); !read)
@@ -155,12 +178,14 @@ Result<ProcessorSettings> resolve_settings(const ProcessorOptions& options, Fold
 
   settings.processor.membership = membership_of(options, consumer);
   settings.processor.fence = options.fence;
-  PartitionTaskOptions& task = settings.processor.task;
-  task.fold = std::move(fold);
+  task.before_commit = options.before_commit;
+  task.on_bad_record = options.on_bad_record;
+  task.dead_letters = options.dead_letters;
+  task.recovery_timeout = options.recovery_timeout;
   task.source_in_value = options.source_in_value;
   task.flush = options.flush;
   if (options.log) task.log = options.log;
-  task.fetch_wait = milliseconds(consumer.number("fetch.max.wait.ms", 100));
+  read_fetch_settings(consumer, task);
   PartitionOwnerOptions& owner = task.owner;
   owner.snapshots.topic = options.snapshots;
   owner.transactional_id_prefix =
@@ -169,10 +194,25 @@ Result<ProcessorSettings> resolve_settings(const ProcessorOptions& options, Fold
   owner.pipeline = producer->pipeline;
   owner.safety = options.safety;
   owner.starts_at_end = consumer.chooses("auto.offset.reset", "earliest", "latest");
-  owner.recovery.fetch_bytes_max =
-      consumer.number("max.partition.fetch.bytes", owner.recovery.fetch_bytes_max);
   if (consumer.error()) return *consumer.error();
+  settings.processor.task = std::move(task);
   return settings;
+}
+
+}  // namespace
+
+Result<ProcessorSettings> resolve_settings(const ProcessorOptions& options, Fold fold) {
+  PartitionTaskOptions task;
+  task.fold = std::move(fold);
+  return resolve(options, std::move(task));
+}
+
+Result<ProcessorSettings> resolve_settings(const ProcessorOptions& options, ContextFold fold,
+                                           TimerCallback on_timer) {
+  PartitionTaskOptions task;
+  task.context_fold = std::move(fold);
+  task.on_timer = std::move(on_timer);
+  return resolve(options, std::move(task));
 }
 
 }  // namespace fencepost::fencing

@@ -18,6 +18,8 @@ struct ProcessorSettings {
 
 // Reads the settings file and the key stores. Errors: invalid_argument, which names the key; io.
 Result<ProcessorSettings> resolve_settings(const ProcessorOptions& options, Fold fold);
+Result<ProcessorSettings> resolve_settings(const ProcessorOptions& options, ContextFold fold,
+                                           TimerCallback on_timer);
 
 // Appends the settings that choose a rebalance protocol: "eager", "cooperative" or "consumer".
 inline void add_protocol_settings(std::string_view protocol, std::vector<std::string>& settings) {

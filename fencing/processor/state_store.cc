@@ -14,4 +14,17 @@ asio::awaitable<WriteOutcome> StateStore::checkpoint(std::vector<protocol::NewRe
   co_return co_await commit_when_due();
 }
 
+asio::awaitable<WriteOutcome> StateStore::commit_flush(Checkpoint flush, bool is_last) {
+  if (!flush.output.empty()) {
+    WriteOutcome refusal{WriteStatus::refused};
+    refusal.text = "this state store cannot write output";
+    co_return refusal;
+  }
+  if (!flush.snapshots.empty())
+    co_return co_await checkpoint(std::move(flush.snapshots), flush.position);
+  advance(flush.position);
+  if (is_last) co_return co_await release();
+  co_return co_await commit_when_due();
+}
+
 }  // namespace fencepost::fencing

@@ -1,126 +1,289 @@
+// Entries have fixed addresses, and a flat hash set finds them. Nothing that is written depends on
+// the order of that set.
 #include "fencing/processor/state_table.h"
 
+#include <tsl/robin_set.h>
 #include <algorithm>
-#include <tuple>
+
+#include "fencing/processor/byte_arena.h"
+#include "protocol/base/text.h"
+
+#define XXH_INLINE_ALL
+#include <xxhash.h>
 
 namespace fencepost::fencing {
 
-void StateTable::restore(const protocol::Record& snapshot) {
-  lookup_key_ = snapshot.key ? snapshot.key->text() : std::string_view();
-  if (!snapshot.value) {
-    entries_.erase(lookup_key_);
-    return;
+struct StateTable::Entry {
+  static constexpr std::uint32_t unchanged = UINT32_MAX;
+
+  std::string key;
+  std::string value = {};
+  std::int64_t timer_ms = no_timer;
+  std::uint32_t change = unchanged;  // its index in changes_
+  bool is_removed = true;
+};
+
+namespace {
+
+std::uint64_t hash_of_key(std::string_view key) {
+  return XXH3_64bits(key.data(), key.size());
+}
+
+std::uint64_t checksum_of(std::uint64_t key_hash, std::string_view state, std::int64_t timer_ms) {
+  return XXH3_64bits_withSeed(state.data(), state.size(),
+                              key_hash + static_cast<std::uint64_t>(timer_ms));
+}
+
+std::int64_t number_in(const protocol::RecordHeader& header) {
+  const std::int64_t number =
+      header.value ? parse_number<std::int64_t>(header.value->text()).value_or(0) : 0;
+  return std::clamp<std::int64_t>(number, 0, INT64_MAX - 1);
+}
+
+}  // namespace
+
+class StateTable::Entries {
+ public:
+  static std::string_view key_of(std::string_view key) { return key; }
+  static std::string_view key_of(const std::unique_ptr<Entry>& entry) { return entry->key; }
+  struct Hash {
+    std::size_t operator()(const auto& it) const { return narrow(hash_of_key(key_of(it))); }
+  };
+  struct Equal {
+    using is_transparent = void;  // NOLINT(readability-identifier-naming): the standard's name
+
+    bool operator()(const auto& one, const auto& other) const {
+      return key_of(one) == key_of(other);
+    }
+  };
+  using Set = tsl::robin_set<std::unique_ptr<Entry>, Hash, Equal,
+                             std::allocator<std::unique_ptr<Entry>>, /*StoreHash=*/true>;
+
+  Entries() { set_.max_load_factor(0.75F); }
+
+  [[nodiscard]] Entry* find(std::string_view key, std::uint64_t key_hash) const {
+    const auto found = set_.find(key, narrow(key_hash));
+    return found == set_.end() ? nullptr : found->get();
   }
-  Entry& entry = entries_[lookup_key_];
-  std::string(snapshot.value->text()).swap(entry.value);  // assignment would keep spare capacity
-  entry.is_headerless = !has_source(snapshot);
-  has_headerless_ = has_headerless_ || entry.is_headerless;
+  Entry& add(std::string_view key) {
+    return **set_.insert(std::make_unique<Entry>(Entry{std::string(key)})).first;
+  }
+  void erase(const Entry& entry) { set_.erase(std::string_view(entry.key)); }
+  [[nodiscard]] const Set& all() const { return set_; }
+
+ private:
+  static std::size_t narrow(std::uint64_t hash) { return static_cast<std::uint32_t>(hash); }
+
+  Set set_;
+};
+
+StateTable::StateTable() : entries_(std::make_unique<Entries>()) {}
+
+StateTable::~StateTable() = default;
+
+void StateTable::count_in(const Entry& entry, std::uint64_t key_hash) {
+  if (entry.is_removed) return;
+  ++digest_.keys;
+  digest_.checksum += checksum_of(key_hash, entry.value, entry.timer_ms);
+}
+
+void StateTable::count_out(const Entry& entry, std::uint64_t key_hash) {
+  if (entry.is_removed) return;
+  --digest_.keys;
+  digest_.checksum -= checksum_of(key_hash, entry.value, entry.timer_ms);
+}
+
+void StateTable::set_timer(Entry& entry, std::int64_t timer_ms) {
+  if (entry.timer_ms == timer_ms) return;
+  if (entry.timer_ms != no_timer) timers_.erase({entry.timer_ms, entry.key});
+  if (timer_ms != no_timer) timers_.emplace(timer_ms, entry.key);
+  entry.timer_ms = timer_ms;
+}
+
+void StateTable::restore(const protocol::Record& snapshot) {
+  bool has_header = false;
+  std::int64_t timer_ms = no_timer;
+  for (const protocol::RecordHeader& header : snapshot.headers) {
+    if (header.key == source_header_name)
+      has_header = true;
+    else if (header.key == timer_header_name)
+      timer_ms = number_in(header);
+    else if (header.key == flush_header_name)
+      restored_flush_number_ = std::max(restored_flush_number_, number_in(header));
+  }
+  const Slot slot = find(snapshot.key ? snapshot.key->text() : std::string_view());
+  if (!headerless_.empty()) headerless_.erase(std::string(slot.key));
+  if (slot.entry == nullptr && !snapshot.value) return;
+  Entry& entry = slot.entry != nullptr ? *slot.entry : entries_->add(slot.key);
+  count_out(entry, slot.key_hash);
+  set_timer(entry, snapshot.value ? timer_ms : no_timer);
+  if (!snapshot.value) return entries_->erase(entry);
+  const std::string_view value = snapshot.value->text();
+  if (value.size() == entry.value.size())
+    std::ranges::copy(value, entry.value.begin());
+  else
+    std::string(value).swap(entry.value);  // assignment would keep spare capacity
+  entry.is_removed = false;
+  count_in(entry, slot.key_hash);
+  if (!has_header) headerless_.emplace(slot.key, -1);
 }
 
 std::optional<std::string> StateTable::adopt_headerless(const SourceInValue& source_in_value,
                                                         bool is_input_recreated) {
-  std::optional<std::string> unreadable;
-  if (!has_headerless_) return unreadable;
-  for (Entries::value_type& item : entries_) {
-    Entry& entry = item.second;
-    if (!entry.is_headerless) continue;
+  for (auto& [key, position] : headerless_) {
     const std::optional<SnapshotSource> source =
-        source_in_value ? source_in_value(entry.value) : std::nullopt;
-    if (!source) {
-      if (!unreadable || item.first < *unreadable) unreadable = item.first;
-    } else if (is_input_recreated) {
-      mark_changed(item);
-    } else {
-      entry.offset = source->offset;
-      entry.leader_epoch = source->leader_epoch;
-    }
+        source_in_value ? source_in_value(find(key).state.value_or("")) : std::nullopt;
+    if (!source) return key;
+    position = InputPosition(source->offset, source->leader_epoch);
+    if (is_input_recreated) rewrite(key, -1);
   }
-  return unreadable;
+  return std::nullopt;
 }
 
 void StateTable::clear() {
-  mark_flushed();
-  entries_.clear();
-  has_headerless_ = false;
+  changes_.clear();
+  changed_bytes_ = 0;
+  timers_.clear();
+  headerless_.clear();
+  entries_ = std::make_unique<Entries>();
+  digest_ = {};
+  restored_flush_number_ = 0;
 }
 
 void StateTable::rewind(InputPosition position, bool is_header_ahead) {
-  for (Entries::value_type& item : entries_)
-    if (item.second.is_headerless && item.second.offset >= position.offset) mark_changed(item);
+  const InputPosition source(position.offset - 1, position.leader_epoch);
+  for (const auto& [key, last] : headerless_)
+    if (last >= position) rewrite(key, source);
   if (is_header_ahead) {
-    if (entries_.empty()) entries_[""].is_removed = true;
-    mark_changed(*std::ranges::min_element(entries_, {}, &Entries::value_type::first));
+    const Entries::Set& all = entries_->all();
+    const auto first = std::min_element(
+        all.begin(), all.end(), [](const auto& a, const auto& b) { return a->key < b->key; });
+    rewrite(first == all.end() ? std::string_view() : (*first)->key, source);
   }
-  for (Entries::value_type* item : changed_) {
-    item->second.offset = position.offset - 1;
-    item->second.leader_epoch = position.leader_epoch;
+  for (Change& change : changes_) change.source = newest_change_ = source;
+}
+
+void StateTable::rewrite(std::string_view key, InputPosition source) {
+  const Slot slot = find(key);
+  write(slot, NewState(slot.state), slot.timer_ms, source);
+}
+
+StateTable::Slot StateTable::find(std::string_view key) const {
+  Slot slot{key, hash_of_key(key)};
+  slot.entry = entries_->find(key, slot.key_hash);
+  if (slot.entry == nullptr || slot.entry->is_removed) return slot;
+  slot.state = slot.entry->value;
+  slot.timer_ms = slot.entry->timer_ms;
+  return slot;
+}
+
+bool StateTable::includes(const Slot& slot, const InputRecord& record) const {
+  if (headerless_.empty() || slot.entry == nullptr || slot.entry->change != Entry::unchanged)
+    return false;
+  const auto found = headerless_.find(slot.key);
+  if (found == headerless_.end()) return false;
+  // A record from a later leader replaces a lost one, and is new whatever its offset.
+  const InputPosition& last = found->second;
+  return record.offset <= last.offset &&
+         (last.leader_epoch < 0 || record.leader_epoch <= last.leader_epoch);
+}
+
+void StateTable::put(const Slot& slot, NewState state, std::int64_t timer_ms,
+                     InputPosition source) {
+  if (!state) timer_ms = no_timer;
+  if (state != slot.state || timer_ms != slot.timer_ms)
+    write(slot, std::move(state), timer_ms, source);
+}
+
+void StateTable::write(const Slot& slot, NewState state, std::int64_t timer_ms,
+                       InputPosition source) {
+  Entry& entry = slot.entry != nullptr ? *slot.entry : entries_->add(slot.key);
+  count_out(entry, slot.key_hash);
+  if (entry.change == Entry::unchanged) {
+    entry.change = static_cast<std::uint32_t>(changes_.size());
+    Change& change = changes_.emplace_back();
+    change.entry = &entry;
+    if (!entry.is_removed) change.flushed_state = std::move(entry.value);
+    change.flushed_timer_ms = entry.timer_ms;
+    changed_bytes_ += entry.key.size();
+  } else {
+    changed_bytes_ -= entry.value.size();
   }
+  changes_[entry.change].source = newest_change_ = source;
+  entry.is_removed = !state;
+  entry.value = std::move(state).value_or(std::string());
+  changed_bytes_ += entry.value.size();
+  set_timer(entry, timer_ms);
+  count_in(entry, slot.key_hash);
 }
 
 void StateTable::apply(const Fold& fold, const InputRecord& record) {
-  lookup_key_ = record.key;
-  auto found = entries_.find(lookup_key_);
-  KeyState state;
-  if (found != entries_.end()) {
-    const Entry& entry = found->second;
-    // A record from a later leader replaces a lost one, and is new whatever its offset.
-    if (entry.is_headerless && record.offset <= entry.offset &&
-        (entry.leader_epoch < 0 || record.leader_epoch <= entry.leader_epoch))
-      return;
-    if (!entry.is_removed) state = entry.value;
-  }
-  NewState next = fold(state, record);
-  if (next == state) return;
-  if (found == entries_.end()) found = entries_.try_emplace(lookup_key_).first;
-  mark_changed(*found);
-  Entry& entry = found->second;
-  changed_bytes_ -= entry.value.size();
-  entry.is_removed = !next;
-  entry.value = std::move(next).value_or(std::string());
-  changed_bytes_ += entry.value.size();
-  entry.offset = record.offset;
-  entry.leader_epoch = record.leader_epoch;
-}
-
-void StateTable::mark_changed(Entries::value_type& item) {
-  item.second.is_headerless = false;
-  if (std::exchange(item.second.is_changed, true)) return;
-  changed_.push_back(&item);
-  changed_bytes_ += item.first.size() + item.second.value.size();
+  const Slot slot = find(record.key);
+  if (includes(slot, record)) return;
+  put(slot, fold(slot.state, record), slot.timer_ms, {record.offset, record.leader_epoch});
 }
 
 // In input order, so that the last snapshot in the log names the newest folded record.
 std::vector<protocol::NewRecord> StateTable::changes(const Uuid& input_id) {
-  std::ranges::sort(changed_, {}, [](const Entries::value_type* it) {
-    return std::tie(it->second.offset, it->first);
-  });
+  std::vector<std::pair<std::int64_t, std::size_t>> order;
+  order.reserve(changes_.size());
+  for (const Change& change : changes_) order.emplace_back(change.source.offset, order.size());
+  if (!std::ranges::is_sorted(order)) std::ranges::sort(order);
   const std::string topic_id = to_string(input_id);
   std::vector<protocol::NewRecord> records;
-  records.reserve(changed_.size());
-  for (const Entries::value_type* item : changed_) {
-    const Entry& entry = item->second;
+  records.reserve(changes_.size());
+  ByteArena arena;
+  std::string source;
+  for (const auto& [offset, index] : order) {
+    const Entry& entry = *changes_[index].entry;
     protocol::NewRecord& record = records.emplace_back();
     record.timestamp = protocol::no_timestamp;
-    record.key = SharedBytes::copy_of(item->first);
-    if (!entry.is_removed) record.value = SharedBytes::copy_of(entry.value);
-    record.headers.push_back(source_header(entry.offset, entry.leader_epoch, topic_id));
+    record.key = arena.copy(entry.key);
+    if (!entry.is_removed) record.value = arena.copy(entry.value);
+    format_source(source, offset, changes_[index].source.leader_epoch, topic_id);
+    record.headers.push_back({std::string(source_header_name), arena.copy(source)});
+    if (entry.timer_ms != no_timer)
+      record.headers.push_back(
+          {std::string(timer_header_name), arena.copy(std::to_string(entry.timer_ms))});
   }
   return records;
 }
 
 void StateTable::mark_flushed() {
-  for (Entries::value_type* item : changed_) {
-    item->second.is_changed = false;
-    if (item->second.is_removed) entries_.erase(entries_.find(item->first));
+  for (const Change& change : changes_) {
+    Entry& entry = *change.entry;
+    entry.change = Entry::unchanged;
+    if (!headerless_.empty()) headerless_.erase(entry.key);
+    if (entry.is_removed) entries_->erase(entry);
   }
-  changed_.clear();
+  changes_.clear();
   changed_bytes_ = 0;
+}
+
+void StateTable::roll_back() {
+  for (Change& change : changes_) {
+    Entry& entry = *change.entry;
+    const std::uint64_t key_hash = hash_of_key(entry.key);
+    count_out(entry, key_hash);
+    entry.change = Entry::unchanged;
+    entry.is_removed = !change.flushed_state;
+    entry.value = std::move(change.flushed_state).value_or(std::string());
+    set_timer(entry, change.flushed_timer_ms);
+    count_in(entry, key_hash);
+    if (entry.is_removed) entries_->erase(entry);
+  }
+  changes_.clear();
+  changed_bytes_ = 0;
+}
+
+std::size_t StateTable::size() const {
+  return entries_->all().size();
 }
 
 std::map<std::string, std::string> StateTable::copy() const {
   std::map<std::string, std::string> state;
-  for (const auto& [key, entry] : entries_)
-    if (!entry.is_removed) state.emplace(key, entry.value);
+  for (const std::unique_ptr<Entry>& entry : entries_->all())
+    if (!entry->is_removed) state.emplace(entry->key, entry->value);
   return state;
 }
 

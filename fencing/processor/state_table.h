@@ -1,11 +1,14 @@
-// The state of one partition in memory, and which keys have changed since the last flush.
+// The state of one partition in memory, with its checksum and its timers. Changes since the last
+// flush keep what they replaced, so that they can be rolled back.
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <memory>
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
 #include "fencing/offset_ledger.h"
@@ -14,12 +17,26 @@
 namespace fencepost::fencing {
 
 class StateTable {
+  struct Entry;
+
  public:
-  StateTable() = default;
+  static constexpr std::int64_t no_timer = 0;
+
+  // A key as the table has it; valid until the table changes.
+  struct Slot {
+    std::string_view key;
+    std::uint64_t key_hash = 0;
+    Entry* entry = nullptr;
+    KeyState state = std::nullopt;
+    std::int64_t timer_ms = no_timer;
+  };
+
+  StateTable();
+  ~StateTable();
   StateTable(const StateTable&) = delete;
   StateTable& operator=(const StateTable&) = delete;
 
-  // Applies one recovered snapshot or tombstone.
+  // Applies one recovered snapshot or tombstone. No key may be changed.
   void restore(const protocol::Record& snapshot);
   // Ends a recovery. A snapshot without the source header may be ahead of the committed offset, so
   // its position is read from its value; after the input was recreated, it is rewritten instead.
@@ -32,37 +49,60 @@ class StateTable {
   // key.
   void rewind(InputPosition position, bool is_header_ahead);
 
+  [[nodiscard]] Slot find(std::string_view key) const;
+  // Whether the key's snapshot is headerless and includes this record already.
+  [[nodiscard]] bool includes(const Slot& slot, const InputRecord& record) const;
+  // Stores a state and its timer. `source` is the last input record that is folded with it.
+  void put(const Slot& slot, NewState state, std::int64_t timer_ms, InputPosition source);
   // Folds one record. An exception from the fold leaves the table unchanged.
   void apply(const Fold& fold, const InputRecord& record);
+
   // One snapshot or tombstone for each changed key, in input order.
   std::vector<protocol::NewRecord> changes(const Uuid& input_id);
   void mark_flushed();
+  // Returns to the state of the last flush or recovery.
+  void roll_back();
 
-  [[nodiscard]] std::size_t changed_keys() const { return changed_.size(); }
+  // INT64_MAX without a timer.
+  [[nodiscard]] std::int64_t next_timer_ms() const {
+    return timers_.empty() ? INT64_MAX : timers_.begin()->first;
+  }
+  [[nodiscard]] Slot next_timer() const { return find(timers_.begin()->second); }
+  // Includes the changes.
+  [[nodiscard]] const StateDigest& digest() const { return digest_; }
+  // The highest among the snapshots restored since clear().
+  [[nodiscard]] std::int64_t restored_flush_number() const { return restored_flush_number_; }
+  [[nodiscard]] std::size_t changed_keys() const { return changes_.size(); }
   [[nodiscard]] std::size_t changed_bytes() const { return changed_bytes_; }
+  // The source of the last change.
+  [[nodiscard]] InputPosition newest_change() const { return newest_change_; }
   // Includes removed keys until they are flushed.
-  [[nodiscard]] std::size_t size() const { return entries_.size(); }
+  [[nodiscard]] std::size_t size() const;
   [[nodiscard]] std::map<std::string, std::string> copy() const;
 
  private:
-  struct Entry {
-    std::string value;
-    // Of the last record that changed it; known when it is changed or headerless.
-    std::int64_t offset = -1;
-    std::int32_t leader_epoch = -1;
-    bool is_changed = false;
-    bool is_removed = false;
-    bool is_headerless = false;
+  class Entries;
+  struct Change {
+    Entry* entry = nullptr;
+    InputPosition source = -1;
+    NewState flushed_state = std::nullopt;
+    std::int64_t flushed_timer_ms = no_timer;
   };
-  using Entries = std::unordered_map<std::string, Entry>;
 
-  void mark_changed(Entries::value_type& item);
+  void count_in(const Entry& entry, std::uint64_t key_hash);
+  void count_out(const Entry& entry, std::uint64_t key_hash);
+  void set_timer(Entry& entry, std::int64_t timer_ms);
+  void write(const Slot& slot, NewState state, std::int64_t timer_ms, InputPosition source);
+  void rewrite(std::string_view key, InputPosition source);
 
-  Entries entries_;
-  std::vector<Entries::value_type*> changed_;
+  std::unique_ptr<Entries> entries_;
+  std::vector<Change> changes_;
   std::size_t changed_bytes_ = 0;
-  bool has_headerless_ = false;
-  std::string lookup_key_;  // reused, so that a lookup does not allocate
+  InputPosition newest_change_ = -1;
+  StateDigest digest_;
+  std::set<std::pair<std::int64_t, std::string_view>> timers_;    // the keys are those of entries
+  std::map<std::string, InputPosition, std::less<>> headerless_;  // with their last record
+  std::int64_t restored_flush_number_ = 0;
 };
 
 }  // namespace fencepost::fencing

@@ -273,7 +273,7 @@ TEST_CASE("An exception from the fold names the record and does not skip it", "[
   ProcessorWorld world;
   world.produce_and_process({"a=1"});
   world.produce({"a=!", "a=2"});
-  CHECK(world.process() == "in-0: the fold failed at offset 1: bad record");
+  CHECK(world.process() == "in-0: the fold failed at offset 1, key 'a': bad record");
   CHECK(world.offset() == 1);
   CHECK(world.brokers().groups().at(0).members.empty());
 }

@@ -53,8 +53,10 @@ def require_build_packages() -> None:
     missing = [package for name, package in programs.items() if not shutil.which(name)]
     missing += [package for name, package in MODULES.items() if not succeeds("pkg-config", name)]
     flags = shlex.split(os.environ.get("CPPFLAGS", "") + " " + os.environ.get("CXXFLAGS", ""))
-    if not succeeds(*compiler, *flags, "-E", "-xc++", "-include", "asio/version.hpp", os.devnull):
-        missing.append("libasio-dev")
+    headers = {"asio/version.hpp": "libasio-dev", "tsl/robin_set.h": "robin-map-dev"}
+    for header, package in headers.items():
+        if not succeeds(*compiler, *flags, "-E", "-xc++", "-include", header, os.devnull):
+            missing.append(package)
     if missing:
         sys.exit(
             "Fencepost cannot be built because packages are missing. On Debian or Ubuntu, run:\n"

@@ -27,8 +27,10 @@ LIBRARIES = [
     Library("zlib", "adler32.c crc32.c deflate.c inf*.c trees.c zutil.c"),
 ]
 HEADER_ONLY_PACKAGES = ["libasio-dev", "libfmt-dev", "libxxhash-dev", "nlohmann-json3-dev"]
+HEADER_ONLY_PACKAGES += ["robin-map-dev"]
 HEADERS = (
-    "asio* fmt isa-l lz4*.h nlohmann openssl re2 snappy*.h xxh*.h yaml-cpp zconf.h zlib.h zstd*.h"
+    "asio* fmt isa-l lz4*.h nlohmann openssl re2 snappy*.h tsl xxh*.h yaml-cpp zconf.h zlib.h "
+    "zstd*.h"
 )
 
 

@@ -1,0 +1,65 @@
+// What a fold can do besides returning a state: write to other topics, and set its key's timer.
+// Both are committed in the transaction that holds the state and the input offset.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <span>
+#include <string_view>
+
+#include "fencing/fold.h"
+
+namespace fencepost::fencing {
+
+// emit() copies the bytes.
+struct OutputRecord {
+  std::string_view topic;
+  std::optional<std::string_view> key;
+  std::optional<std::string_view> value;  // nothing for a tombstone
+  std::span<const protocol::RecordHeader> headers = {};
+  // Default: by the key, as Java's producer does; without a key, the input's partition number
+  // modulo the topic's partition count.
+  std::optional<std::int32_t> partition = std::nullopt;
+  std::int64_t timestamp = protocol::no_timestamp;  // milliseconds; default: the time of the flush
+};
+
+// Belongs to one call of a fold or of a timer callback, and to that call's key. If the call throws,
+// nothing that it did with the context takes effect. Times are milliseconds since 1970.
+class Context {
+ public:
+  virtual ~Context() = default;
+
+  // Writes a record, which read_committed consumers see exactly once. The topic must exist.
+  virtual void emit(const OutputRecord& record) = 0;
+  void emit(std::string_view topic, std::optional<std::string_view> key,
+            std::optional<std::string_view> value) {
+    emit(OutputRecord{topic, key, value});
+  }
+
+  // Sets or replaces the key's one timer. It fires before the first record of the partition whose
+  // timestamp has reached `time_ms`, or when the input is caught up and the wall clock has reached
+  // it; never earlier than that by the wall clock. The call must return a state, since the timer is
+  // stored with it, and a timer callback must set a later time than the one that fired.
+  virtual void set_timer(std::int64_t time_ms) = 0;
+  // Removing the key cancels its timer too.
+  virtual void cancel_timer() = 0;
+  // Nothing at the start of a timer callback.
+  [[nodiscard]] virtual std::optional<std::int64_t> timer() const = 0;
+
+  // The wall clock; virtual in a simulation.
+  [[nodiscard]] virtual std::int64_t now() const = 0;
+};
+
+struct Timer {
+  std::string_view key;      // valid until the callback returns
+  std::int64_t time_ms = 0;  // as given to set_timer()
+  std::int32_t partition = 0;
+};
+
+// Like a Fold, both may be called again after a failure; only one call takes effect.
+using ContextFold =
+    std::function<NewState(KeyState state, const InputRecord& record, Context& context)>;
+using TimerCallback = std::function<NewState(KeyState state, const Timer& timer, Context& context)>;
+
+}  // namespace fencepost::fencing

@@ -1,0 +1,48 @@
+// The records that a partition has emitted since its last flush. They get their partitions at the
+// flush, because the fold cannot wait for metadata.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "fencing/context.h"
+#include "fencing/processor/byte_arena.h"
+#include "fencing/snapshot_writer.h"
+
+namespace fencepost::fencing {
+
+class OutputBuffer {
+ public:
+  // Returns the bytes of its key, value and headers.
+  std::size_t add(const OutputRecord& record);
+  // Keeps the first `count` records.
+  void truncate(std::size_t count);
+  void clear() { *this = OutputBuffer(); }
+
+  // `partition_counts` has one count for each of topics(). Error refused for a partition that its
+  // topic lacks.
+  [[nodiscard]] Result<OutputRecords> route(const std::vector<std::int32_t>& partition_counts,
+                                            std::int32_t input_partition) const;
+
+  [[nodiscard]] const std::vector<std::string>& topics() const { return topics_; }
+  [[nodiscard]] std::size_t size() const { return items_.size(); }
+  [[nodiscard]] std::size_t bytes() const { return bytes_; }
+
+ private:
+  struct Item {
+    protocol::NewRecord record;
+    std::size_t topic = 0;  // index in topics_
+    std::optional<std::int32_t> partition;
+    std::size_t bytes = 0;
+    bool adds_topic = false;
+  };
+
+  std::vector<std::string> topics_;
+  std::vector<Item> items_;
+  std::size_t bytes_ = 0;
+  ByteArena arena_;
+};
+
+}  // namespace fencepost::fencing

@@ -1,0 +1,57 @@
+// Brings a partition's state up to date at a takeover, and verifies it against the checksum that
+// was committed with the offset. A state kept from an earlier takeover is extended with the newer
+// snapshots, and trusted only if the checksum then matches.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "fencing/processor/partition_reporter.h"
+#include "fencing/processor/state_store.h"
+
+namespace fencepost::fencing {
+
+// Everything that it is given must outlive it.
+class PartitionRecovery {
+ public:
+  // Sets the recovery callbacks of options.owner.
+  PartitionRecovery(PartitionTaskOptions& options, TaskServices& services, PartitionState& state,
+                    PartitionReporter& reporter, std::function<bool()> is_stopping);
+
+  // Before the first attempt of a takeover; starts the recovery timeout.
+  void begin();
+  // Before each attempt: drops uncommitted changes, and returns the options for its store.
+  const PartitionOwnerOptions& prepare();
+  // Returns nothing if the attempt has to be repeated with all snapshots. Errors: refused by the
+  // safety policy; malformed for a foreign snapshot; those of StateStore::take_over().
+  client::Task<std::optional<TakenOver>> attempt(StateStore& store);
+  // The error to end with once there has been no progress for the recovery timeout.
+  [[nodiscard]] std::optional<Error> timeout_error() const;
+
+ private:
+  enum class Check { fresh, verified, unverified, mismatch };
+  struct Verdict {
+    Check check = Check::fresh;
+    std::string reason = {};
+  };
+
+  [[nodiscard]] bool is_overdue() const;
+  void note_progress(const RecoveryProgress& progress);
+  [[nodiscard]] Verdict verify(const TakenOver& taken, bool is_transactional) const;
+  client::Task<InputPosition> accept_loss(StateStore& store, const TakenOver& taken,
+                                          std::string reason);
+  Result<void> adopt(const TakenOver& taken, const Verdict& verdict);
+  Result<void> adopt_headerless(bool is_input_recreated);
+
+  PartitionTaskOptions& options_;
+  TaskServices& services_;
+  PartitionState& state_;
+  PartitionReporter& reporter_;
+  bool is_incremental_ = false;
+  std::int64_t furthest_offset_ = -1;  // of all attempts
+  Instant progress_at_{};
+  std::int64_t restored_ = 0;  // not counted yet
+};
+
+}  // namespace fencepost::fencing

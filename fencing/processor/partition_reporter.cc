@@ -1,0 +1,97 @@
+#include "fencing/processor/partition_reporter.h"
+
+#include <algorithm>
+#include <exception>
+
+namespace fencepost::fencing {
+
+namespace {
+
+std::string without_digits(std::string text) {
+  std::erase_if(text, [](char it) { return it >= '0' && it <= '9'; });
+  return text;
+}
+
+}  // namespace
+
+std::string current_exception_text() {
+  try {
+    throw;
+  } catch (const std::exception& thrown) {
+    return thrown.what();
+  } catch (...) {
+    return "an exception of unknown type";
+  }
+}
+
+PartitionReporter::PartitionReporter(const PartitionTaskOptions& options, TaskServices& services)
+    : options_(options), services_(services) {
+  row_.status.partition = options.owner.input.partition;
+}
+
+void PartitionReporter::info(const std::string& text) const {
+  options_.log(LogLevel::info, to_string(options_.owner.input) + ": " + text);
+}
+
+void PartitionReporter::warn(const std::string& text) {
+  warn(without_digits(text), text);
+}
+
+void PartitionReporter::warn(const std::string& kind, const std::string& text) {
+  log_warning(kind, to_string(options_.owner.input) + ": ", text);
+}
+
+void PartitionReporter::warn_as_is(const std::string& text) {
+  const std::string input = to_string(options_.owner.input);
+  const bool is_named = text.find(input) != std::string::npos ||
+                        text.find(to_string(options_.owner.snapshots)) != std::string::npos;
+  log_warning(without_digits(text) + (is_named ? input : ""), "", text);
+}
+
+void PartitionReporter::log_warning(const std::string& kind, const std::string& prefix,
+                                    const std::string& text) {
+  row_.status.last_error = text;
+  services_.board->post(row_);
+  const std::optional<std::string> line =
+      services_.warnings.admit(kind, prefix + text, services_.cluster.clock().now());
+  if (line) options_.log(LogLevel::warning, *line);
+}
+
+void PartitionReporter::set_phase(PartitionPhase phase) {
+  row_.status.phase = phase;
+  note_busy();
+}
+
+// Changes may wait for the flush interval without anything being wrong.
+void PartitionReporter::note_progress() {
+  const Duration interval = std::max(options_.flush.interval, options_.flush.offset_interval);
+  const bool is_running = row_.status.phase == PartitionPhase::running;
+  row_.stalls_at = services_.cluster.clock().now() + StatusBoard::stall_time +
+                   (is_running ? interval : Duration());
+  services_.board->post(row_);
+}
+
+void PartitionReporter::note_busy() {
+  if (row_.stalls_at)
+    services_.board->post(row_);
+  else
+    note_progress();
+}
+
+void PartitionReporter::note_idle() {
+  row_.stalls_at.reset();
+  services_.board->post(row_);
+}
+
+void PartitionReporter::note_stall(const std::string& diagnosis) {
+  row_.stalls_at = services_.cluster.clock().now();
+  warn(diagnosis);
+}
+
+void PartitionReporter::close(const std::optional<Error>& failure) {
+  if (!failure) return services_.board->remove(row_.status.partition);
+  row_.status.last_error = failure->text;
+  set_phase(PartitionPhase::failed);
+}
+
+}  // namespace fencepost::fencing

@@ -1,0 +1,45 @@
+// The log lines and the status of one partition.
+#pragma once
+
+#include <string>
+
+#include "fencing/processor/task_options.h"
+
+namespace fencepost::fencing {
+
+// Call it inside a catch block.
+std::string current_exception_text();
+
+class PartitionReporter {
+ public:
+  PartitionReporter(const PartitionTaskOptions& options, TaskServices& services);
+
+  void info(const std::string& text) const;
+  // For a problem that may repeat, or affect all partitions. Texts that differ only in their
+  // numbers are logged once per interval in the whole Processor.
+  void warn(const std::string& text);
+  // For a text that names what it concerns. Each partition that it names has its own interval.
+  void warn_as_is(const std::string& text);
+  // `kind` replaces the text in deciding what is a repeat.
+  void warn(const std::string& kind, const std::string& text);
+
+  // Changes to it are seen after the next call of one of the functions below.
+  PartitionStatus& status() { return row_.status; }
+  void set_phase(PartitionPhase phase);
+  void note_progress();
+  // There is work; the time to a stall runs from the last progress.
+  void note_busy();
+  void note_idle();
+  void note_stall(const std::string& diagnosis);
+  // The partition leaves the status, unless it has failed.
+  void close(const std::optional<Error>& failure);
+
+ private:
+  void log_warning(const std::string& kind, const std::string& prefix, const std::string& text);
+
+  const PartitionTaskOptions& options_;
+  TaskServices& services_;
+  StatusBoard::Row row_;
+};
+
+}  // namespace fencepost::fencing

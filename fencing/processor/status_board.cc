@@ -1,0 +1,38 @@
+#include "fencing/processor/status_board.h"
+
+namespace fencepost::fencing {
+
+void StatusBoard::post(const Row& row) {
+  const std::scoped_lock lock(mutex_);
+  rows_[row.status.partition] = row;
+}
+
+void StatusBoard::remove(std::int32_t partition) {
+  const std::scoped_lock lock(mutex_);
+  rows_.erase(partition);
+}
+
+void StatusBoard::set_phase(ProcessorPhase phase, std::optional<Instant> stalls_at) {
+  const std::scoped_lock lock(mutex_);
+  if (phase != phase_) stalls_at_ = stalls_at;
+  phase_ = phase;
+}
+
+void StatusBoard::set_error(std::string text) {
+  const std::scoped_lock lock(mutex_);
+  last_error_ = std::move(text);
+}
+
+ProcessorStatus StatusBoard::read(Instant now) const {
+  const std::scoped_lock lock(mutex_);
+  ProcessorStatus status{phase_, {}, last_error_};
+  if (stalls_at_ && now >= *stalls_at_) status.phase = ProcessorPhase::stalled;
+  for (const auto& [partition, row] : rows_) {
+    PartitionPhase& phase = status.partitions.emplace_back(row.status).phase;
+    const bool is_active = phase == PartitionPhase::recovering || phase == PartitionPhase::running;
+    if (is_active && row.stalls_at && now >= *row.stalls_at) phase = PartitionPhase::stalled;
+  }
+  return status;
+}
+
+}  // namespace fencepost::fencing

@@ -1,0 +1,74 @@
+// The options of a PartitionTask, and what the tasks of one Processor share.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "client/consumer/fetcher.h"
+#include "client/routing/warning_limiter.h"
+#include "fencing/processor/flush_limits.h"
+#include "fencing/processor/state_table.h"
+#include "fencing/processor/status_board.h"
+#include "fencing/processor/topic_watch.h"
+
+namespace fencepost::fencing {
+
+// See ProcessorOptions for the fields of the same names.
+struct PartitionTaskOptions {
+  PartitionOwnerOptions owner;  // the task sets its callbacks and its commit interval
+  Fold fold;
+  SourceInValue source_in_value;
+  FlushPolicy flush;
+  Duration fetch_wait = milliseconds(100);
+  LogCallback log = [](LogLevel, const std::string&) {};
+  ContextFold context_fold = {};  // instead of `fold`
+  TimerCallback on_timer = {};
+  CommitHook before_commit = {};
+  BadRecordPolicy on_bad_record = BadRecordPolicy::stop;
+  std::string dead_letters = {};
+  std::optional<Duration> recovery_timeout = std::nullopt;
+  // Its wait is `fetch_wait`, and its size for one partition is owner.recovery.fetch_bytes_max.
+  client::FetcherOptions fetcher = {};
+};
+
+// Await fetcher.shut_down() after the last task has ended.
+struct TaskServices {
+  TaskServices(const asio::any_io_executor& executor, client::ClusterClient& used_cluster,
+               const PartitionTaskOptions& options, std::shared_ptr<StatusBoard> used_board,
+               ProcessorCounters& used_counters)
+      : cluster(used_cluster),
+        fetcher(executor, used_cluster, fetcher_options(options)),
+        topics(executor, used_cluster, options.owner, options.log),
+        board(used_board ? std::move(used_board) : std::make_shared<StatusBoard>()),
+        counters(used_counters) {}
+
+  static client::FetcherOptions fetcher_options(const PartitionTaskOptions& task) {
+    client::FetcherOptions options = task.fetcher;
+    options.max_wait = task.fetch_wait;
+    options.partition_bytes_max = task.owner.recovery.fetch_bytes_max;
+    return options;
+  }
+
+  client::ClusterClient& cluster;
+  client::Fetcher fetcher;
+  TopicWatch topics;
+  client::WarningLimiter warnings;
+  std::shared_ptr<StatusBoard> board;
+  ProcessorCounters& counters;
+};
+
+// What one takeover of a partition leaves for the next one in the same process.
+struct PartitionState {
+  explicit PartitionState(Duration transaction_timeout) : limits(transaction_timeout) {}
+
+  StateTable table;
+  // Without its changes, the table includes every snapshot below this offset; -1: unknown.
+  std::int64_t log_offset = -1;
+  std::int64_t flush_number = 0;
+  InputPosition newest_source = 0;  // behind the newest record that the snapshots name
+  TopicIds topic_ids;
+  FlushLimits limits;
+};
+
+}  // namespace fencepost::fencing

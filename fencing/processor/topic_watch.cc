@@ -1,0 +1,184 @@
+#include "fencing/processor/topic_watch.h"
+
+#include <algorithm>
+
+#include "client/routing/explained.h"
+#include "client/routing/retry.h"
+#include "protocol/base/terminal_text.h"
+#include "protocol/base/text.h"
+#include "protocol/messages/describe_configs.h"
+
+namespace fencepost::fencing {
+
+namespace {
+
+constexpr std::int64_t keep_alive_ms_max = 3'600'000;
+constexpr std::int64_t keep_alive_ms_min = 250;
+// Brokers hear of a new topic at different times.
+constexpr Duration new_topic_delay = std::chrono::seconds(3);
+constexpr std::string_view offsets_expiry_key = "offsets.retention.minutes";
+constexpr std::string_view id_expiry_key = "transactional.id.expiration.ms";
+
+protocol::DescribeConfigsRequest expiry_request(std::int32_t broker_id) {
+  constexpr std::int8_t broker_resource = 4;
+  protocol::DescribeConfigsRequest request;
+  auto& resource = request.resources.emplace_back();
+  resource.resource_type = broker_resource;
+  resource.resource_name = std::to_string(broker_id);
+  resource.configuration_keys = {std::string(offsets_expiry_key), std::string(id_expiry_key)};
+  return request;
+}
+
+client::Task<protocol::OffsetFetchResponse> fetch_offsets(client::GroupMember* group,
+                                                          std::vector<TopicPartition> partitions,
+                                                          bool fresh) {
+  client::MemberOverrides overrides;
+  overrides.call.fresh_lookup = fresh;
+  co_return co_await group->offset_fetch(std::move(partitions), false, overrides);
+}
+
+}  // namespace
+
+TopicWatch::TopicWatch(const asio::any_io_executor& executor, client::ClusterClient& cluster,
+                       const PartitionOwnerOptions& owner, LogCallback log)
+    : cluster_(cluster),
+      group_id_(owner.group_id),
+      input_(owner.input.topic),
+      snapshots_(owner.snapshots.topic),
+      on_added_partitions_(owner.safety.on_added_partitions),
+      log_(std::move(log)),
+      idle_(executor) {
+  idle_.set();
+}
+
+asio::awaitable<void> TopicWatch::refresh(Instant not_before) {
+  while (refreshed_at_ < not_before && is_refreshing()) co_await idle_.wait();
+  if (refreshed_at_ >= not_before) co_return;
+  idle_.reset();
+  const Instant begin = cluster_.clock().now();
+  Result<PartitionCounts> counts = co_await look_up();
+  counts_ = std::move(counts);
+  refreshed_at_ = begin;
+  idle_.set();
+}
+
+client::Task<PartitionCounts> TopicWatch::look_up() {
+  Result<PartitionCounts> counts = co_await count_partitions(cluster_, input_, snapshots_);
+  if (!counts) co_return counts;
+  const Uuid id = cluster_.topic_id(input_);
+  std::int32_t before = is_recreated(input_id_, id) ? counts->input : input_partitions_;
+  input_id_ = id;
+  // A PartitionService does not know its group.
+  if (before == 0 && !group_id_.empty()) {
+    const Result<std::int32_t> committed = co_await committed_partition_count(counts->input);
+    if (!committed) co_return committed.error();
+    before = *committed;
+  }
+  if (before > 0 && counts->input > before) {
+    const std::string text = "topic " + input_ + " has grown from " + std::to_string(before) +
+                             " to " + std::to_string(counts->input) +
+                             " partitions, so keys move to other partitions and start there "
+                             "without their state";
+    if (on_added_partitions_ == AddedPartitions::refuse) {
+      refusal_ = Error{ErrorKind::refused,
+                       text + "; to continue anyway, set the policy on_added_partitions to warn"};
+      co_return *refusal_;
+    }
+    log_(LogLevel::warning, text);
+  }
+  // Stale metadata may have fewer.
+  input_partitions_ = std::max(before, counts->input);
+  if (!expiry_ms_) co_await read_expiry();
+  co_return counts;
+}
+
+// The lowest count that was committed with an offset of the input; 0 without one. A new partition
+// has no offset, so those of the others decide.
+client::Task<std::int32_t> TopicWatch::committed_partition_count(std::int32_t count) {
+  client::GroupMemberOptions group_options;
+  group_options.group_id = group_id_;
+  client::GroupMember group(cluster_, std::move(group_options));
+  std::vector<TopicPartition> partitions;
+  partitions.reserve(static_cast<std::size_t>(count));
+  for (std::int32_t index = 0; index < count; ++index) partitions.push_back({input_, index});
+  client::RetryPolicy policy;
+  policy.time_max = std::chrono::seconds(1);
+  const client::Attempt<protocol::OffsetFetchResponse> attempt = [&group, &partitions](bool fresh) {
+    return fetch_offsets(&group, partitions, fresh);
+  };
+  const Result<protocol::OffsetFetchResponse> fetched =
+      co_await client::run_with_retries(cluster_.clock(), policy, 0, attempt);
+  if (!fetched) co_return fetched.error();
+  const protocol::ErrorCode code = client::first_error(*fetched);
+  if (code != protocol::ErrorCode::none)
+    co_return client::error_of("OffsetFetch of group " + group_id_, code);
+  std::int32_t lowest = 0;
+  for (const client::FetchedOffset& it : client::fetched_offsets(*fetched)) {
+    const std::optional<CommittedState> state = parse_committed_state(it.metadata);
+    if (!state || state->input_partitions <= 0 ||
+        is_recreated(parse_offset_metadata(it.metadata).input, input_id_))
+      continue;
+    if (lowest == 0 || state->input_partitions < lowest) lowest = state->input_partitions;
+  }
+  co_return lowest;
+}
+
+// A user who may not read a broker's configuration gets the longest interval.
+asio::awaitable<void> TopicWatch::read_expiry() {
+  const Result<std::shared_ptr<client::Connection>> any = co_await cluster_.any_connection();
+  if (!any) co_return;
+  const auto broker = std::ranges::find(cluster_.brokers(), (*any)->address(),
+                                        [](const auto& it) { return to_string(it.second); });
+  if (cluster_.brokers().empty()) co_return;
+  const std::int32_t broker_id =
+      (broker == cluster_.brokers().end() ? cluster_.brokers().begin() : broker)->first;
+  protocol::DescribeConfigsRequest request = expiry_request(broker_id);
+  const Result<protocol::DescribeConfigsResponse> response =
+      co_await cluster_.call_broker(broker_id, std::move(request));
+  if (!response && is_retriable(response.error())) co_return;
+  std::int64_t expiry_ms = INT64_MAX;
+  if (response && !response->results.empty()) {
+    if (protocol::is_retriable(response->results.front().error_code)) co_return;
+    for (const auto& config : response->results.front().configs) {
+      const std::optional<std::int32_t> value =
+          parse_number<std::int32_t>(config.value.value_or(""));
+      if (value && config.name == offsets_expiry_key)
+        expiry_ms = std::min(expiry_ms, std::int64_t{*value} * 60'000);
+      if (value && config.name == id_expiry_key)
+        expiry_ms = std::min(expiry_ms, std::int64_t{*value});
+    }
+  }
+  expiry_ms_ = expiry_ms;
+}
+
+Duration TopicWatch::keep_alive_interval() const {
+  return milliseconds(
+      std::clamp(expiry_ms_.value_or(INT64_MAX) / 4, keep_alive_ms_min, keep_alive_ms_max));
+}
+
+client::Task<std::int32_t> TopicWatch::output_partitions(std::string topic) {
+  if (topic == snapshots_)
+    co_return Error{ErrorKind::refused, "output cannot go to the snapshot topic " + topic};
+  client::Clock& clock = cluster_.clock();
+  const Instant begin = clock.now();
+  OutputTopic& known = outputs_[topic];
+  if (known.partitions > 0 && begin < known.checked_at + interval) co_return known.partitions;
+  known.checked_at = begin;
+  while (true) {
+    std::vector<std::string> topics(1, topic);
+    const Result<protocol::MetadataResponse> metadata =
+        co_await cluster_.refresh_metadata(std::move(topics));
+    if (cluster_.partition_count(topic) > 0) known.partitions = cluster_.partition_count(topic);
+    // If a known topic is gone, Produce says so.
+    if (known.partitions > 0) co_return known.partitions;
+    if (!metadata) co_return metadata.error();
+    protocol::ErrorCode code = protocol::ErrorCode::leader_not_available;
+    for (const auto& it : metadata->topics)
+      if (it.name == topic && it.error_code != protocol::ErrorCode::none) code = it.error_code;
+    if (!client::is_missing(code) || clock.now() >= begin + new_topic_delay)
+      co_return client::error_of("Metadata of output topic '" + escape_controls(topic) + "'", code);
+    co_await clock.sleep_until(clock.now() + milliseconds(500));
+  }
+}
+
+}  // namespace fencepost::fencing

@@ -1,0 +1,66 @@
+// What all partitions of a Processor need to know about its topics and brokers, looked up once for
+// all of them.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "client/network/event.h"
+#include "fencing/partition_owner.h"
+#include "fencing/processor.h"
+#include "fencing/topic_check.h"
+
+namespace fencepost::fencing {
+
+class TopicWatch {
+ public:
+  static constexpr Duration interval = std::chrono::seconds(30);
+
+  // Uses the group, the topic names and the safety policy of `owner`.
+  TopicWatch(const asio::any_io_executor& executor, client::ClusterClient& cluster,
+             const PartitionOwnerOptions& owner, LogCallback log);
+
+  // Returns when a lookup that began at `not_before` or later has ended. Callers share lookups.
+  asio::awaitable<void> refresh(Instant not_before);
+  [[nodiscard]] bool is_refreshing() const { return !idle_.is_set(); }
+  // Of the last lookup.
+  [[nodiscard]] const Result<PartitionCounts>& counts() const { return counts_; }
+  // The count to commit with offsets; 0 until a lookup has succeeded.
+  [[nodiscard]] std::int32_t input_partitions() const { return input_partitions_; }
+  // Set when the policy refuses partitions that were added to the input.
+  [[nodiscard]] const std::optional<Error>& refusal() const { return refusal_; }
+  // How often an idle partition commits, so that its offset and its transactional id do not expire.
+  [[nodiscard]] Duration keep_alive_interval() const;
+
+  // The partition count of an output topic, at most `interval` old while brokers respond. Errors:
+  // refused for a missing topic or ACL; those of a call.
+  client::Task<std::int32_t> output_partitions(std::string topic);
+
+ private:
+  struct OutputTopic {
+    std::int32_t partitions = 0;
+    Instant checked_at{};
+  };
+
+  client::Task<PartitionCounts> look_up();
+  client::Task<std::int32_t> committed_partition_count(std::int32_t count);
+  asio::awaitable<void> read_expiry();
+
+  client::ClusterClient& cluster_;
+  std::string group_id_;
+  std::string input_;
+  std::string snapshots_;
+  AddedPartitions on_added_partitions_;
+  LogCallback log_;
+  client::Event idle_;
+  std::optional<Instant> refreshed_at_;  // when the last finished lookup began
+  Result<PartitionCounts> counts_ = PartitionCounts();
+  Uuid input_id_;
+  std::int32_t input_partitions_ = 0;
+  std::optional<Error> refusal_;
+  std::optional<std::int64_t> expiry_ms_;  // the shorter one of offsets and transactional ids
+  std::map<std::string, OutputTopic> outputs_;
+};
+
+}  // namespace fencepost::fencing
