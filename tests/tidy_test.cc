@@ -49,7 +49,7 @@ const std::map<std::string, std::vector<std::set<std::string>>> floors = {
      {
          {"main.cc"},
          {"commands"},
-         {"bench", "check", "conform", "packaging", "serve", "torture", "txn", "wire"},
+         {"bench", "check", "conform", "packaging", "serve", "torture", "txn", "wire", "worker"},
          {"course"},
          {"scenario"},
          {"real_cluster"},

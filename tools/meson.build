@@ -102,6 +102,8 @@ tools_sources += files(
   'commands/txn.cc',
   'txn/commands.cc',
   'commands/worker.cc',
+  'worker/status_server.cc',
+  'worker/status_text.cc',
   'txn/blocker_report.cc',
   'txn/end_on_partition.cc',
   'txn/fence.cc',

@@ -14,6 +14,7 @@
 #include "tools/cli/exit_code.h"
 #include "tools/process/this_process.h"
 #include "tools/scenario/parse/values.h"
+#include "tools/worker/status_server.h"
 
 namespace fencepost::tools {
 
@@ -29,6 +30,17 @@ const std::map<std::string, fencing::OffsetReset> reset_names = {
     {"refuse", fencing::OffsetReset::refuse},
     {"earliest", fencing::OffsetReset::earliest},
     {"latest", fencing::OffsetReset::latest},
+};
+
+const std::map<std::string, fencing::BadRecordPolicy> bad_record_names = {
+    {"stop", fencing::BadRecordPolicy::stop},
+    {"pause", fencing::BadRecordPolicy::pause},
+    {"skip", fencing::BadRecordPolicy::skip},
+    {"dead-letter", fencing::BadRecordPolicy::dead_letter},
+};
+const std::map<std::string, fencing::AddedPartitions> added_partitions_names = {
+    {"warn", fencing::AddedPartitions::warn},
+    {"refuse", fencing::AddedPartitions::refuse},
 };
 
 struct WorkerCommandOptions {
@@ -47,6 +59,12 @@ struct WorkerCommandOptions {
   std::string on_missing_offset = "earliest";
   std::string on_data_loss = "earliest";
   bool requires_compaction = false;
+  std::string on_added_partitions = "warn";
+  std::string on_bad_record;
+  std::string dead_letters;
+  std::string recovery_timeout;
+  std::string output;
+  std::string http;
   int parent = 0;  // without which it does not live; 0: it does
 };
 
@@ -95,6 +113,16 @@ Result<fencing::ProcessorOptions> worker_options(const WorkerCommandOptions& opt
   if (!commit) return commit.error();
   const Result<std::vector<std::string>> settings = worker_settings(options);
   if (!settings) return settings.error();
+  std::optional<Duration> recovery_timeout;
+  if (!options.recovery_timeout.empty()) {
+    const Result<Duration> timeout = duration_of("--recovery-timeout", options.recovery_timeout);
+    if (!timeout) return timeout.error();
+    recovery_timeout = *timeout;
+  }
+  if (options.output == options.input || options.output == options.snapshots)
+    return invalid_argument("--output must differ from --input and --snapshots");
+  std::string on_bad_record = options.on_bad_record;
+  if (on_bad_record.empty()) on_bad_record = options.dead_letters.empty() ? "stop" : "dead-letter";
   return fencing::ProcessorOptions{
       .input = options.input,
       .snapshots = options.snapshots,
@@ -102,11 +130,26 @@ Result<fencing::ProcessorOptions> worker_options(const WorkerCommandOptions& opt
       .settings_file = options.cluster.property_file,
       .flush = {.interval = Duration(), .keys_max = options.cap, .offset_interval = *commit},
       .safety = {reset_names.at(options.on_missing_offset), reset_names.at(options.on_data_loss),
-                 options.requires_compaction},
+                 options.requires_compaction,
+                 added_partitions_names.at(options.on_added_partitions)},
       .log = [](fencing::LogLevel, const std::string& line) { say(line); },
       .source_in_value = fencing::example::source_in_tally,
       .fence = fence_names.at(options.fence),
+      .on_bad_record = bad_record_names.at(on_bad_record),
+      .dead_letters = options.dead_letters,
+      .recovery_timeout = recovery_timeout,
   };
+}
+
+Result<void> run_with_status(fencing::Processor& processor, const WorkerCommandOptions& options) {
+  if (options.http.empty()) return processor.run();
+  Result<client::Address> address = worker::parse_http_address(options.http);
+  if (!address) return address.error();
+  worker::StatusServer server(processor, options.input);
+  address = server.start(*address);
+  if (!address) return address.error();
+  say("serving /health and /metrics on http://" + to_string(*address));
+  return processor.run();
 }
 
 int run(const WorkerCommandOptions& options) {
@@ -115,11 +158,44 @@ int run(const WorkerCommandOptions& options) {
                                                            " is not the parent"});
   Result<fencing::ProcessorOptions> processor = worker_options(options);
   if (!processor) return report_error("worker", processor.error());
-  const Result<void> ended =
-      fencing::Processor(std::move(*processor), fencing::example::fold_tally).run();
+  fencing::Processor tallies =
+      options.output.empty()
+          ? fencing::Processor(std::move(*processor), fencing::example::fold_tally)
+          : fencing::Processor(std::move(*processor),
+                               fencing::example::fold_tally_with_output(options.output));
+  const Result<void> ended = run_with_status(tallies, options);
   if (ended) return exit_held;
   if (ended.error().kind == ErrorKind::io) return refuse("worker", ended.error().text);
   return report_error("worker", ended.error());
+}
+
+void add_policy_options(CLI::App* worker, WorkerCommandOptions* options) {
+  worker
+      ->add_option("--on-missing-offset", options->on_missing_offset,
+                   "What to do when there are snapshots but the group has no offset")
+      ->check(CLI::IsMember(reset_names))
+      ->capture_default_str();
+  worker
+      ->add_option("--on-data-loss", options->on_data_loss,
+                   "What to do after lost snapshots, a truncation, an offset out of range or a "
+                   "recreated topic")
+      ->check(CLI::IsMember(reset_names))
+      ->capture_default_str();
+  worker->add_flag("--require-compaction", options->requires_compaction,
+                   "Refuse a snapshot topic that is not compacted, instead of warning");
+  worker
+      ->add_option("--on-added-partitions", options->on_added_partitions,
+                   "What to do when the input has got more partitions, which moves keys")
+      ->check(CLI::IsMember(added_partitions_names))
+      ->capture_default_str();
+  worker
+      ->add_option("--on-bad-record", options->on_bad_record,
+                   "What to do with an event that cannot be folded or written (default: stop)")
+      ->check(CLI::IsMember(bad_record_names));
+  worker->add_option("--dead-letters", options->dead_letters,
+                     "Topic for such events; implies --on-bad-record dead-letter");
+  worker->add_option("--recovery-timeout", options->recovery_timeout,
+                     "Exit if a takeover makes no progress for this long (default: keep retrying)");
 }
 
 }  // namespace
@@ -153,18 +229,11 @@ void add_worker(CLI::App& app, int& exit_code) {
                      "transaction.timeout.ms (default: 60s)");
   worker->add_option("--cap", options->cap, "Most snapshots in one transaction; 0: no limit")
       ->capture_default_str();
-  worker
-      ->add_option("--on-missing-offset", options->on_missing_offset,
-                   "What to do when there are snapshots but the group has no offset")
-      ->check(CLI::IsMember(reset_names))
-      ->capture_default_str();
-  worker
-      ->add_option("--on-data-loss", options->on_data_loss,
-                   "What to do after a truncation, an offset out of range or a recreated topic")
-      ->check(CLI::IsMember(reset_names))
-      ->capture_default_str();
-  worker->add_flag("--require-compaction", options->requires_compaction,
-                   "Refuse a snapshot topic that is not compacted, instead of warning");
+  add_policy_options(worker, options.get());
+  worker->add_option("--output", options->output,
+                     "Topic that gets the key's count and sum for every event, exactly once");
+  worker->add_option("--http", options->http,
+                     "[HOST:]PORT for /health and Prometheus /metrics (default host: 127.0.0.1)");
   worker
       ->add_option("--fence", options->fence,
                    "generation, or none: the plain design, which loses snapshots")

@@ -1,42 +1,11 @@
 #include "tools/txn/prometheus.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
-#include <string_view>
 
 #include "client/admin/log_scan.h"
-#include "protocol/base/terminal_text.h"
+#include "tools/cli/prometheus_text.h"
 
 namespace fencepost::tools::txn {
-
-namespace {
-
-using Samples = std::map<std::string, double>;  // by labels
-
-std::string partition_labels(const TopicPartition& partition) {
-  std::string topic;
-  for (const char letter : escape_controls(partition.topic)) {
-    if (letter == '"' || letter == '\\') topic += '\\';
-    topic += letter;
-  }
-  return fmt::format(R"({{topic="{}",partition="{}"}})", topic, partition.partition);
-}
-
-std::string gauge(std::string_view name, std::string_view help, const Samples& samples) {
-  std::string text =
-      fmt::format("# HELP fencepost_{0} {1}\n# TYPE fencepost_{0} gauge\n", name, help);
-  for (const auto& [labels, value] : samples)
-    text += fmt::format("fencepost_{}{} {}\n", name, labels, value);
-  return text;
-}
-
-template <class Number>
-Samples unlabelled(Number value) {
-  return {{"", static_cast<double>(value)}};
-}
-
-}  // namespace
 
 client::Task<Backlogs> measure_backlogs(client::ClusterClient& cluster,
                                         client::HangingSearch* search, std::int64_t now_ms) {
@@ -63,6 +32,7 @@ client::Task<Backlogs> measure_backlogs(client::ClusterClient& cluster,
 }
 
 std::string to_prometheus(const client::HangingSearch& search, const Backlogs& backlogs) {
+  using namespace prometheus;
   Samples lags;
   Samples hanging;
   std::int64_t oldest_age_ms = 0;
