@@ -25,12 +25,12 @@ struct FetchBudget {
   Instant overdrawn_until{};
   std::function<void()> on_release;
 
-  std::size_t room_to_fetch() const {
+  [[nodiscard]] std::size_t room_to_fetch() const {
     const std::size_t limit = bytes_max - bytes_max / 4;
     return limit - std::min(limit, held + reserved);
   }
-  bool allows_prefetch() const { return held < bytes_max / 2; }
-  bool allows_decompression(Instant now) const {
+  [[nodiscard]] bool allows_prefetch() const { return held < bytes_max / 2; }
+  [[nodiscard]] bool allows_decompression(Instant now) const {
     return held < bytes_max || overdrawn_by == nullptr || now >= overdrawn_until;
   }
   void release(std::size_t bytes) {

@@ -35,27 +35,27 @@ class FetchCursor {
   void follow(const Leader& leader);
 
   // Whether the leader has to confirm the position with OffsetForLeaderEpoch before a Fetch.
-  bool needs_validation() const { return !is_validated_; }
+  [[nodiscard]] bool needs_validation() const { return !is_validated_; }
   void add_to(protocol::OffsetForLeaderEpochRequest* request) const;
   // Returns the leader's error code, or OFFSET_OUT_OF_RANGE for a truncation.
   protocol::ErrorCode validate(const protocol::OffsetForLeaderEpochResponse::EpochEndOffset& end);
   // For a broker that has no validation_version().
   void skip_validation() { is_validated_ = true; }
 
-  FetchSession::Wanted wanted(std::int32_t bytes_max) const;
+  [[nodiscard]] FetchSession::Wanted wanted(std::int32_t bytes_max) const;
   // Takes the response to wanted(), and moves the position past it. Error: malformed.
   Result<Step> advance(const protocol::FetchResponse::PartitionData& answer,
                        IsolationLevel isolation_level);
 
   // The position, the latest watermarks and the truncation, with that code.
-  Fetched status(protocol::ErrorCode code) const;
+  [[nodiscard]] Fetched status(protocol::ErrorCode code) const;
   // True until the next seek().
-  bool is_truncated() const { return latest_.truncation.has_value(); }
-  const TopicPartition& partition() const { return partition_; }
-  const Leader& leader() const { return leader_; }
-  std::int64_t position() const { return position_; }
-  std::int32_t leader_epoch() const { return position_epoch_; }
-  std::int64_t last_stable_offset() const { return latest_.last_stable_offset; }
+  [[nodiscard]] bool is_truncated() const { return latest_.truncation.has_value(); }
+  [[nodiscard]] const TopicPartition& partition() const { return partition_; }
+  [[nodiscard]] const Leader& leader() const { return leader_; }
+  [[nodiscard]] std::int64_t position() const { return position_; }
+  [[nodiscard]] std::int32_t leader_epoch() const { return position_epoch_; }
+  [[nodiscard]] std::int64_t last_stable_offset() const { return latest_.last_stable_offset; }
 
  private:
   void note_truncation(std::int32_t end_epoch, std::int64_t end_offset);

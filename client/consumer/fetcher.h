@@ -42,7 +42,7 @@ class Fetcher {
   void run_in_background(asio::awaitable<void> task);
 
   // The bytes that count against FetcherOptions::buffered_bytes_max now.
-  std::size_t buffered_bytes() const;
+  [[nodiscard]] std::size_t buffered_bytes() const;
 
  private:
   friend class PartitionStream;
@@ -82,13 +82,13 @@ class PartitionStream {
 
   // The offset after the last record of next(). Once next() has reached the end of a response, it
   // is also past the markers and aborted batches there.
-  std::int64_t position() const;
+  [[nodiscard]] std::int64_t position() const;
   // The leader epoch of the record before position(); -1 if it is unknown.
-  std::int32_t leader_epoch() const;
+  [[nodiscard]] std::int32_t leader_epoch() const;
   // Whether position() has reached the last stable offset of a recent, unthrottled Fetch that
   // covered this partition. False while the leader is unreachable.
-  bool is_caught_up() const;
-  const TopicPartition& partition() const;
+  [[nodiscard]] bool is_caught_up() const;
+  [[nodiscard]] const TopicPartition& partition() const;
 
  private:
   std::shared_ptr<StreamState> state_;

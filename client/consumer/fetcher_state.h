@@ -23,7 +23,7 @@ struct FetcherState {
   // Runs a coroutine that shut_down() waits for.
   static void spawn(const std::shared_ptr<FetcherState>& fetcher, asio::awaitable<void> task);
   void stop();
-  Instant now() const { return cluster.clock().now(); }
+  [[nodiscard]] Instant now() const { return cluster.clock().now(); }
 
   asio::any_io_executor executor;
   ClusterClient& cluster;

@@ -20,14 +20,14 @@ class LeaderFetch {
   asio::awaitable<void> run();
   void stop();
 
-  bool reads(const TopicPartition& partition) const;
+  [[nodiscard]] bool reads(const TopicPartition& partition) const;
   void attach(StreamState& stream);
   void detach(StreamState& stream);
   // The stream's reader has emptied a part of its buffer, or waits in poll().
   void note_demand(StreamState& stream);
   void note_free_memory();
   // Whether the broker has recently answered a Fetch without throttling it.
-  bool is_current() const;
+  [[nodiscard]] bool is_current() const;
 
  private:
   using PartitionData = protocol::FetchResponse::PartitionData;
@@ -53,10 +53,10 @@ class LeaderFetch {
   asio::awaitable<void> fetch(Allowance allowance);
   void follow_metadata();
   void update_session();
-  bool has_room(const StreamState& stream) const;
+  [[nodiscard]] bool has_room(const StreamState& stream) const;
   void enqueue(StreamState& stream);
   std::optional<Allowance> allow();
-  Duration choose_wait() const;
+  [[nodiscard]] Duration choose_wait() const;
   protocol::FetchRequest make_request(int version, Duration wait, std::size_t bytes_max);
 
   // Responses, in leader_fetch_response.cc. True means that the next Fetch should follow at once.
@@ -66,7 +66,7 @@ class LeaderFetch {
   void answer_omitted();
   void wake_readers();
   void fail_all(const Error& error);
-  StreamState* stream_of(const TopicPartition& partition) const;
+  [[nodiscard]] StreamState* stream_of(const TopicPartition& partition) const;
 
   FetcherState& fetcher_;
   Address address_;

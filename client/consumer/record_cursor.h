@@ -15,9 +15,9 @@ class RecordCursor {
   Result<void> open(const protocol::RecordBatchView& batch);
   // Releases the batch. Error: malformed, if next() stopped at a bad record.
   Result<void> close();
-  bool is_open() const { return records_.has_value(); }
+  [[nodiscard]] bool is_open() const { return records_.has_value(); }
   // The memory that open() has allocated for a compressed batch.
-  std::size_t decompressed_bytes() const { return decompressed_bytes_; }
+  [[nodiscard]] std::size_t decompressed_bytes() const { return decompressed_bytes_; }
 
   // Returns the next record, valid until the next call; nullptr at the end or at a bad record.
   const protocol::Record* next();

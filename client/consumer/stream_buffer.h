@@ -41,14 +41,14 @@ class StreamBuffer {
   }
 
   // The watermarks of the response opened last, with the reader's position.
-  Fetched status() const;
+  [[nodiscard]] Fetched status() const;
   // Why a batch could not be decoded. Nothing is handed out after it.
-  const std::optional<Error>& error() const { return error_; }
-  std::int64_t position() const { return position_; }
-  std::int32_t leader_epoch() const { return leader_epoch_; }
-  bool is_empty() const { return responses_.empty(); }
-  std::size_t response_count() const { return responses_.size(); }
-  std::size_t fetched_bytes() const { return fetched_bytes_; }
+  [[nodiscard]] const std::optional<Error>& error() const { return error_; }
+  [[nodiscard]] std::int64_t position() const { return position_; }
+  [[nodiscard]] std::int32_t leader_epoch() const { return leader_epoch_; }
+  [[nodiscard]] bool is_empty() const { return responses_.empty(); }
+  [[nodiscard]] std::size_t response_count() const { return responses_.size(); }
+  [[nodiscard]] std::size_t fetched_bytes() const { return fetched_bytes_; }
 
  private:
   const protocol::Record* hand_out(const protocol::Record* record) {

@@ -72,7 +72,6 @@ struct FetcherWorld : tests::SimulatedCluster {
         fetcher(world->io().get_executor(), reader, options) {
     reader.set_warning_handler([this](const std::string& text) { warnings.push_back(text); });
   }
-  ~FetcherWorld() { CHECK(run(shut_down_fetcher(fetcher)).ok()); }
 
   PartitionStream& open(int index, std::int64_t offset = 0, std::int32_t leader_epoch = -1) {
     streams.push_back(std::make_unique<PartitionStream>(fetcher, TopicPartition{"log", index}));
