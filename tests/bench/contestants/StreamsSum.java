@@ -1,5 +1,6 @@
-// The fold of fencing/example/service.cc in Kafka Streams, with exactly_once_v2.
-// usage: StreamsSum BOOTSTRAP GROUP STATE_DIR memory|rocksdb
+// The fold of fencing/example/service.cc in Kafka Streams, with exactly_once_v2. With OUTPUT it is
+// that of `fencepost worker --output`: it emits the key's count and sum for every event.
+// usage: StreamsSum BOOTSTRAP GROUP STATE_DIR memory|rocksdb [INPUT [OUTPUT]]
 import java.util.Map;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.*;
@@ -7,13 +8,27 @@ import org.apache.kafka.streams.kstream.*;
 import org.apache.kafka.streams.state.Stores;
 
 public class StreamsSum {
+  static String add(String tally, String number) {
+    int blank = tally.indexOf(' ');
+    long count = Long.parseLong(tally, "count=".length(), blank, 10);
+    long sum = Long.parseLong(tally, blank + " sum=".length(), tally.length(), 10);
+    return "count=" + (count + 1) + " sum=" + (sum + Long.parseLong(number));
+  }
+
   public static void main(String[] args) {
     var store = args[3].equals("memory") ? Stores.inMemoryKeyValueStore("sums")
         : Stores.persistentTimestampedKeyValueStore("sums");
     var builder = new StreamsBuilder();
-    builder.stream("events", Consumed.with(Serdes.String(), Serdes.String())).groupByKey()
-        .reduce((sum, it) -> Long.toString(Long.parseLong(sum) + Long.parseLong(it)),
-            Materialized.<String, String>as(store).withCachingDisabled());
+    var input = args.length > 4 ? args[4] : "events";
+    var events = builder.stream(input, Consumed.with(Serdes.String(), Serdes.String())).groupByKey();
+    var table = Materialized.<String, String>as(store).withCachingDisabled()
+        .withValueSerde(Serdes.String());
+    if (args.length > 5) {
+      events.aggregate(() -> "count=0 sum=0", (key, it, tally) -> add(tally, it), table)
+          .toStream().to(args[5]);
+    } else {
+      events.reduce((sum, it) -> Long.toString(Long.parseLong(sum) + Long.parseLong(it)), table);
+    }
     var streams = new KafkaStreams(builder.build(), new StreamsConfig(Map.of(
         "bootstrap.servers", args[0], "application.id", args[1], "state.dir", args[2],
         "processing.guarantee", "exactly_once_v2", "session.timeout.ms", "6000",
