@@ -26,7 +26,8 @@ fencing_lib = static_library('fencing', files(
   'processor/step_runner.cc',
   'processor/topic_watch.cc',
   'status.cc',
-), dependencies: [client, dependency('libxxhash').partial_dependency(compile_args: true)])
+), cpp_args: '-DXXH_INLINE_ALL',
+  dependencies: [client, dependency('libxxhash').partial_dependency(compile_args: true)])
 fencing = declare_dependency(link_with: fencing_lib, dependencies: [client])
 
 # The fold of `fencepost worker`.

@@ -3,6 +3,7 @@
 #include "fencing/processor/flush_limits.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace fencepost::fencing {
 
@@ -17,14 +18,31 @@ constexpr std::size_t small_bytes = std::size_t{64} << 10;
 
 }  // namespace
 
-bool FlushLimits::shrink(std::size_t bytes, Instant now) {
-  bytes = std::max<std::size_t>(bytes, 1);
-  window_start_ = now;
-  slowest_ = Duration();
-  was_reached_ = false;
-  if (bytes >= bytes_max_) return false;
-  bytes_max_ = bytes;
-  return true;
+// How many times larger a flush that took `elapsed` may be.
+double FlushLimits::room(Duration elapsed) const {
+  return static_cast<double>((timeout_ / 4).count()) /
+         static_cast<double>(std::max(elapsed, Duration(1)).count());
+}
+
+bool FlushLimits::shrink(std::size_t bytes, double factor) {
+  window_start_.reset();
+  const auto shrunk = static_cast<std::size_t>(static_cast<double>(bytes) * factor);
+  const std::size_t before = bytes_max_;
+  bytes_max_ = std::clamp<std::size_t>(shrunk, 1, before);
+  return bytes_max_ < before;
+}
+
+// Only an unbroken run of commits shows what the brokers sustain: after a pause they allow a burst.
+void FlushLimits::grow(const FlushSize& size, Duration elapsed, Instant now) {
+  if (now - elapsed > committed_at_ + growth_window / 3) window_start_.reset();
+  slowest_ = window_start_ ? std::max(slowest_, elapsed) : elapsed;
+  if (size.bytes < bytes_max_) return;
+  if (!window_start_) window_start_ = now;
+  if (now < *window_start_ + growth_window) return;
+  const double grown =
+      static_cast<double>(bytes_max_) * std::clamp(room(slowest_), 1.0, growth_max);
+  bytes_max_ = grown >= unlimited_bytes_min ? SIZE_MAX : static_cast<std::size_t>(grown);
+  window_start_.reset();
 }
 
 bool FlushLimits::after_commit(const FlushSize& size, Duration elapsed, Instant now) {
@@ -32,26 +50,18 @@ bool FlushLimits::after_commit(const FlushSize& size, Duration elapsed, Instant 
   has_failed_slowly_ = false;
   const std::size_t blamed = std::max(size.bytes, last_committed_bytes_);
   last_committed_bytes_ = size.bytes;
-  if (elapsed > timeout_ / 2 && blamed > small_bytes) return shrink(blamed / 2, now);
-  if (bytes_max_ == SIZE_MAX) return false;
-  slowest_ = std::max({slowest_, elapsed, Duration(1)});
-  was_reached_ = was_reached_ || size.bytes >= bytes_max_;
-  if (now < window_start_ + growth_window) return false;
-  const double room =
-      static_cast<double>((timeout_ / 4).count()) / static_cast<double>(slowest_.count());
-  const double grown = static_cast<double>(bytes_max_) * std::clamp(room, 1.0, growth_max);
-  if (was_reached_)
-    bytes_max_ = grown >= unlimited_bytes_min ? SIZE_MAX : static_cast<std::size_t>(grown);
-  return shrink(SIZE_MAX, now);
+  if (elapsed > timeout_ / 2 && blamed > small_bytes) return shrink(blamed, 0.5);
+  grow(size, elapsed, now);
+  committed_at_ = now;
+  return false;
 }
 
-bool FlushLimits::after_failure(const FlushSize& size, Duration elapsed, Instant now) {
+bool FlushLimits::after_failure(const FlushSize& size, Duration elapsed) {
   if (elapsed <= timeout_ / 2) return false;
   const std::size_t blamed = std::max(size.bytes, last_committed_bytes_);
-  const bool is_repeated = has_failed_slowly_;
-  has_failed_slowly_ = true;
+  const bool is_repeated = std::exchange(has_failed_slowly_, true);
   if (blamed == 0 || (blamed <= small_bytes && !is_repeated)) return false;
-  return shrink(std::min(blamed, bytes_max_) / 4, now);
+  return shrink(std::min(blamed, bytes_max_), std::clamp(room(elapsed), 1.0 / 16, 1.0 / 4));
 }
 
 void FlushLimits::after_too_large(std::size_t record_bytes) {

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 
 #include "protocol/base/time.h"
 
@@ -31,22 +32,24 @@ class FlushLimits {
 
   // Each returns whether it has lowered bytes_max().
   bool after_commit(const FlushSize& size, Duration elapsed, Instant now);
-  bool after_failure(const FlushSize& size, Duration elapsed, Instant now);
+  bool after_failure(const FlushSize& size, Duration elapsed);
   // A topic has refused a record. The next flushes halve these steps until one is alone.
   void after_refusal(const FlushSize& size) { suspect_steps_ = size.steps > 1 ? size.steps : 0; }
   void after_too_large(std::size_t record_bytes);
 
  private:
-  bool shrink(std::size_t bytes, Instant now);
+  [[nodiscard]] double room(Duration elapsed) const;
+  bool shrink(std::size_t bytes, double factor);
+  void grow(const FlushSize& size, Duration elapsed, Instant now);
 
   Duration timeout_;
   std::size_t bytes_max_ = SIZE_MAX;
   std::size_t last_committed_bytes_ = 0;
   bool has_failed_slowly_ = false;  // since the last commit
-  Instant window_start_{};
-  Duration slowest_ = Duration();  // in this window
-  bool was_reached_ = false;       // in this window
-  std::size_t suspect_steps_ = 0;  // the next so many include a refused one
+  Instant committed_at_{};
+  std::optional<Instant> window_start_;  // of a run of commits that reach the limit
+  Duration slowest_ = Duration();        // in that run
+  std::size_t suspect_steps_ = 0;        // the next so many include a refused one
   std::size_t suspect_bytes_ = SIZE_MAX;
 };
 

@@ -103,8 +103,10 @@ PartitionTask::Next PartitionTask::after_flush(const WriteOutcome& outcome, Dura
     roll_back();
     return Next::go_on;
   }
+  if (is_for_one_record(outcome.error_code) && steps_.is_lone_bad_step())
+    return after(Error{ErrorKind::refused, steps_.problem() + "; then " + outcome.text});
   const Next next = after(outcome);
-  if (limits.after_failure(size, elapsed, clock_.now())) {
+  if (limits.after_failure(size, elapsed)) {
     warn_of_slow_flush(size, elapsed);
     if (next != Next::take_over && size.steps > 0 && store_->is_transactional()) roll_back();
   }

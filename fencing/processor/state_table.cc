@@ -3,13 +3,11 @@
 #include "fencing/processor/state_table.h"
 
 #include <tsl/robin_set.h>
+#include <xxhash.h>
 #include <algorithm>
 
 #include "fencing/processor/byte_arena.h"
 #include "protocol/base/text.h"
-
-#define XXH_INLINE_ALL
-#include <xxhash.h>
 
 namespace fencepost::fencing {
 

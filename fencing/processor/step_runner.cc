@@ -146,7 +146,6 @@ void StepRunner::count(const Step& step, std::size_t record_bytes, bool is_bad) 
   pending_.first =
       step.record != nullptr ? StepId{step.record->offset} : StepId{-1, std::string(step.slot.key)};
   pending_.first_record_bytes = record_bytes;
-  pending_.is_first_bad = is_bad;
 }
 
 StepResult StepRunner::handle_bad(const Step& step, const std::string& what,
@@ -261,7 +260,7 @@ void StepRunner::roll_back() {
 }
 
 bool StepRunner::note_refusal(const WriteOutcome& outcome) {
-  if (pending_.steps == 0 || (pending_.steps == 1 && pending_.is_first_bad)) return false;
+  if (pending_.steps == 0 || is_lone_bad_step()) return false;
   state_.limits.after_refusal(size());
   if (pending_.steps > 1) return true;
   refusal_ = Refusal{pending_.first, outcome.text};

@@ -34,6 +34,10 @@ class StepRunner {
   // Whether a limit other than the time asks for a flush.
   [[nodiscard]] bool is_full() const;
   [[nodiscard]] const OutputBuffer& output() const { return output_; }
+  // Whether the only step is a bad one, and so all that is written is its dead letter.
+  [[nodiscard]] bool is_lone_bad_step() const {
+    return pending_.steps == 1 && pending_.bad_records == 1;
+  }
   // The snapshots of the next flush.
   std::vector<protocol::NewRecord> snapshots();
 
@@ -63,7 +67,6 @@ class StepRunner {
     InputPosition output_source = -1;  // of the last step with output
     StepId first = {};
     std::size_t first_record_bytes = 0;  // of the largest record that the first step writes
-    bool is_first_bad = false;
     bool is_isolated = false;
     bool includes_refused = false;
   };
