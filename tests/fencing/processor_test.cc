@@ -2,98 +2,13 @@
 #include "fencing/processor.h"
 
 #include "fencing/example/tally.h"
-#include "protocol/messages/create_topics.h"
 #include "protocol/messages/delete_groups.h"
 #include "protocol/messages/delete_records.h"
-#include "protocol/messages/delete_topics.h"
-#include "tests/simulated_cluster.h"
-#include "tools/simulation/hosted_processor.h"
+#include "tests/fencing/processor_world.h"
 
 #include "tests/catch.h"
 
 namespace fencepost::fencing {
-
-namespace {
-
-using Texts = std::vector<std::string>;
-
-// Appends each value to its key's state. "-" removes the key, and "!" throws.
-NewState concatenate(KeyState state, const InputRecord& record) {
-  if (record.value == "!") throw std::runtime_error("bad record");
-  if (record.value == "-") return std::nullopt;
-  return std::string(state.value_or("")).append(record.value.value());
-}
-
-struct ProcessorWorld : tests::SimulatedCluster {
-  explicit ProcessorWorld(const std::string& cleanup_policy = "compact")
-      : SimulatedCluster(settings(cleanup_policy)) {
-    options.log = [this](LogLevel level, const std::string& line) {
-      if (level == LogLevel::warning) warnings += line;
-    };
-  }
-  static minibroker::ClusterSettings settings(const std::string& cleanup_policy) {
-    minibroker::ClusterSettings settings = tests::settings_of("4.4", 1, milliseconds(1));
-    settings.topics = {{"in"}, {"state", 1, 1, {{"cleanup.policy", cleanup_policy}}}};
-    settings.offsets_topic_num_partitions = settings.transaction_state_log_num_partitions = 1;
-    settings.group_initial_rebalance_delay = Duration();
-    return settings;
-  }
-
-  void wait(int seconds = 2) { world->advance(std::chrono::seconds(seconds)); }
-  void start() {
-    host.emplace(*world, resolve_settings(options, fold).value());
-    wait();
-  }
-  // The text of its error; empty after a clean end.
-  std::string stop() {
-    host->stop();
-    wait();
-    const Result<void>& result = host->result().value();
-    return result ? "" : result.error().text;
-  }
-  std::string process() {
-    start();
-    return stop();
-  }
-  // Each record is "key=value", in a batch of its own.
-  void produce(const Texts& records, const std::string& topic = "in") {
-    client::ClusterClient fresh(world->network(), world->clock(), world->bootstrap());
-    client::TransactionalProducer producer(world->io().get_executor(), fresh, {});
-    for (const std::string& it : records) {
-      producer.append({topic, 0},
-                      tests::record(it.substr(0, it.find('=')), it.substr(it.find('=') + 1)));
-      REQUIRE(run(producer.flush()).ok());
-    }
-  }
-  void produce_and_process(const Texts& records) {
-    produce(records);
-    REQUIRE(process().empty());
-  }
-  void recreate(const std::string& topic) {
-    REQUIRE(run(client.call_any(protocol::DeleteTopicsRequest{.topics = {{.name = topic}}})).ok());
-    protocol::CreateTopicsRequest request{.topics = {{topic, 1, 1}}};
-    request.topics[0].configs.push_back({"cleanup.policy", "compact"});
-    REQUIRE(run(client.call_any(request)).ok());
-  }
-  void set_offset(std::int64_t offset) {
-    client::GroupMember tool(client, {"g"});
-    REQUIRE(run(tool.offset_commit({{{"in", 0}, offset}})).ok());
-  }
-  Texts written() { return committed("state", 0); }
-  std::int64_t offset() { return committed_offset("g", "in", 0); }
-
-  ProcessorOptions options{"in", "state", {"bootstrap.servers=b:1", "group.id=g"}};
-  Fold fold = concatenate;
-  std::string warnings;
-  std::optional<simulation::HostedProcessor> host;
-};
-
-bool mentions(const std::string& text, const std::string& part) {
-  UNSCOPED_INFO(text);
-  return text.find(part) != std::string::npos;
-}
-
-}  // namespace
 
 TEST_CASE("Snapshots hold the fold's bytes, with their source in a header", "[processor]") {
   ProcessorWorld world;

@@ -41,6 +41,8 @@ if get_option('b_sanitize') == 'none'
     suite: 'interop', timeout: 240)
   test('refusals', find_program('refusals.py'), args: [fencepost],
     suite: 'interop', env: interop_environment, timeout: 240, priority: 1)
+  test('worker', find_program('worker.py'), args: [fencepost],
+    suite: 'interop', env: interop_environment, timeout: 240)
   # Sessions as short as a real broker allows for members of the classic protocol.
   test('single_writer', interop_run,
     args: [fencepost, '-c', 'group.initial.rebalance.delay.ms=0',
