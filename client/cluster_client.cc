@@ -21,7 +21,10 @@ using protocol::ErrorCode;
 constexpr int metadata_first_with_epochs = 9;
 // From here on Produce adds partitions to the transaction.
 constexpr int produce_first_of_transaction_version_2 = 12;
-constexpr Duration lookup_backoff_max = std::chrono::seconds(1);
+// A broker serves a connection in order, and a coordinator waits for its replicas in most requests.
+// So many concurrent callers are spread over a few connections.
+constexpr long coordination_callers_max = 8;
+constexpr std::size_t coordination_connections_max = 4;
 
 // Metadata is only read: after no answer it may simply be asked for again. How long to wait for a
 // cluster that cannot be reached is the caller's affair.
@@ -64,6 +67,29 @@ struct ClusterClient::Opening {
 struct ClusterClient::Slot {
   std::shared_ptr<Connection> connection;
   std::shared_ptr<Opening> opening;
+  std::vector<std::shared_ptr<Slot>> spares;  // further connections to a busy coordinator
+
+  // Callers hold the slot while it opens, and the connection during their call.
+  static long callers_of(const std::shared_ptr<Slot>& slot) {
+    return slot.use_count() - 1 + std::max(slot->connection.use_count() - 1, 0L);
+  }
+  static std::shared_ptr<Slot> least_busy(const std::shared_ptr<Slot>& first) {
+    if (callers_of(first) < coordination_callers_max) return first;
+    std::vector<std::shared_ptr<Slot>>& others = first->spares;
+    const auto least = std::ranges::min_element(others, {}, callers_of);
+    const bool are_all_busy = others.empty() || callers_of(*least) >= coordination_callers_max;
+    if (are_all_busy && others.size() + 1 < coordination_connections_max)
+      return others.emplace_back(std::make_shared<Slot>());
+    return callers_of(*least) < callers_of(first) ? *least : first;
+  }
+  bool is_idle() const {
+    return opening == nullptr && (connection == nullptr || connection->is_idle()) &&
+           std::ranges::all_of(spares, &Slot::is_idle);
+  }
+  void close() const {
+    if (connection != nullptr) connection->close();
+    for (const std::shared_ptr<Slot>& spare : spares) spare->close();
+  }
 };
 
 ClusterClient::ClusterClient(Transport& transport, Clock& clock, std::vector<Address> bootstrap,
@@ -101,8 +127,7 @@ ClusterClient::~ClusterClient() {
 
 bool ClusterClient::is_idle() const {
   for (const auto& [key, slot] : slots_)
-    if (slot->opening != nullptr || (slot->connection != nullptr && !slot->connection->is_idle()))
-      return false;
+    if (!slot->is_idle()) return false;
   for (const auto& own : own_connections_)
     if (const auto connection = own.lock(); connection != nullptr && !connection->is_idle())
       return false;
@@ -111,35 +136,10 @@ bool ClusterClient::is_idle() const {
 
 void ClusterClient::close() {
   ++closings_;
-  for (auto& [key, slot] : slots_)
-    if (slot->connection != nullptr) slot->connection->close();
+  for (auto& [key, slot] : slots_) slot->close();
   for (const auto& own : own_connections_)
     if (const std::shared_ptr<Connection> connection = own.lock()) connection->close();
   own_connections_.clear();
-}
-
-void ClusterClient::interrupt() {
-  close();
-  for (const auto& it : std::exchange(interruptions_, {}))
-    if (const Interruption interruption = it.lock(); interruption && *interruption)
-      (*interruption)();
-}
-
-Interruption ClusterClient::new_interruption() {
-  if (interruptions_.size() == interruptions_.capacity())
-    std::erase_if(interruptions_, [](const auto& it) { return it.expired(); });
-  Interruption interruption = std::make_shared<std::function<void()>>();
-  interruptions_.push_back(interruption);
-  return interruption;
-}
-
-asio::awaitable<void> ClusterClient::back_off(Duration* backoff) {
-  const Instant until = clock_.now() + *backoff;
-  *backoff = std::min(*backoff * 2, lookup_backoff_max);
-  Event interrupted(co_await asio::this_coro::executor);
-  const Interruption interruption = new_interruption();
-  *interruption = [&interrupted] { interrupted.set(); };
-  co_await wait_until(interrupted, clock_, until);
 }
 
 Task<std::shared_ptr<Connection>> ClusterClient::open(Address address) {
@@ -178,7 +178,7 @@ Task<std::shared_ptr<Connection>> ClusterClient::connection_to(Address address, 
   }
   std::shared_ptr<Slot>& place = slots_[SlotKey(address, purpose)];
   if (place == nullptr) place = std::make_shared<Slot>();
-  const std::shared_ptr<Slot> slot = place;
+  const std::shared_ptr<Slot> slot = purpose == Purpose::data ? place : Slot::least_busy(place);
   while (const std::shared_ptr<Opening> opening = slot->opening) {
     co_await opening->done.wait();
     if (opening->failure.has_value()) co_return *opening->failure;

@@ -79,6 +79,7 @@ client_sources += files(
   'consumer/stream_buffer.cc',
   'producer/partitioner.cc',
   'routing/cluster_warnings.cc',
+  'routing/interruptions.cc',
   'routing/shared_metadata.cc',
 )
 

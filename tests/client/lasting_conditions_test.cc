@@ -246,6 +246,23 @@ TEST_CASE("Concurrent lookups share their Metadata requests", "[lasting]") {
   CHECK(world.cluster.partition_count("other") == 0);
 }
 
+TEST_CASE("Only many concurrent calls to a coordinator use more connections", "[lasting]") {
+  const auto [callers, connections] = GENERATE(std::pair(8U, 1U), std::pair(200U, 4U));
+  World world;
+  world.serve_topic("state", 1);
+  REQUIRE(world.run(world.cluster.coordinator_of(CoordinatorType::group, "g")).ok());
+  std::vector<std::shared_ptr<std::optional<Result<protocol::HeartbeatResponse>>>> calls(callers);
+  for (auto& call : calls)
+    call = world.start(
+        world.cluster.call_coordinator(CoordinatorType::group, "g", protocol::HeartbeatRequest()));
+  world.settle();
+  CHECK(world.broker.connected.size() == 1 + connections);
+  world.cluster.close();
+  world.settle();
+  for (const auto& call : calls) CHECK(call->has_value());
+  CHECK(world.cluster.is_idle());
+}
+
 TEST_CASE("A connection is closed after connections.max.idle.ms without use", "[lasting]") {
   World world;
   world.serve_topic("state", 1);
