@@ -12,6 +12,9 @@ namespace {
 // What a record takes in a batch besides its key, value and headers; a snapshot has a header too.
 constexpr std::size_t output_overhead_bytes = 12;
 constexpr std::size_t snapshot_overhead_bytes = 64;
+// A broker closes the connection on a request above socket.request.max.bytes, 100 MiB by default.
+// It sends no error, so such a record would be retried for ever.
+constexpr std::size_t record_bytes_max = 100'000'000;
 
 std::string shortened(std::string_view text, std::size_t size_max) {
   return escape_controls(text.substr(0, size_max)) + (text.size() > size_max ? "..." : "");
@@ -123,6 +126,11 @@ StepResult StepRunner::fire_timer(InputPosition position) {
 StepResult StepRunner::apply(const Step& step, NewState state, const StepContext& context) {
   const std::size_t record_bytes =
       std::max(context.largest_output_bytes(), step.slot.key.size() + (state ? state->size() : 0));
+  if (record_bytes > record_bytes_max) {
+    context.drop_output();
+    return handle_bad(step, "a write is too large",
+                      std::to_string(record_bytes) + " bytes do not fit into one Produce request");
+  }
   if (state_.limits.is_suspect(record_bytes) &&
       (context.has_output() || state != step.slot.state)) {
     if (pending_.steps > 0) {

@@ -34,6 +34,16 @@ TEST_CASE("The records before a bad one were not committed", "[processor][bad]")
   CHECK(world.written().back() == "a=1356");
 }
 
+TEST_CASE("A snapshot too large for any request is bad without being sent", "[processor][bad]") {
+  ProcessorWorld world;
+  world.fold = [](KeyState, const InputRecord& record) {
+    return NewState(std::string(record.key == "b" ? std::size_t{101} << 20 : 1, 'x'));
+  };
+  world.produce({"a=1", "b=1"});
+  CHECK(mentions(world.process(), "a write is too large at offset 1, key 'b'"));
+  CHECK(world.offset() == 1);
+}
+
 TEST_CASE("A skipped record leaves no state and no output", "[processor][bad]") {
   SmallWorld world(BadRecordPolicy::skip);
   world.context_fold = copy_and_concatenate;
