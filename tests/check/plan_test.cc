@@ -115,11 +115,51 @@ TEST_CASE("records survive the way through JSON lines", "[check]") {
           R"({"key": 5, "value": null})",
           relay_options(), 1000)
           .value();
-  REQUIRE(records[0].payload.value == R"({"z":1,"b":[2]})");
+  REQUIRE(records[0].payload.value == R"({"z": 1, "b": [2]})");
   REQUIRE(records[1].payload == Payload{std::nullopt, std::string("\xff\0", 2)});
   REQUIRE(records[2].payload == Payload{"5", std::nullopt});
   const std::string lines = record_lines(records);
   REQUIRE(record_lines(parse_record_lines(lines, relay_options(), 0).value()) == lines);
+}
+
+TEST_CASE("numbers in a record are not rewritten", "[check]") {
+  const RecordList records = parse_record_lines(R"({"value": {"price": 12.50, "s": "}\",\\"}}
+      { "value" : 12345678901234567890123 , "key":1E2}
+      {"headers": {"rate": 0.10}, "val\u0075e": -0})",
+                                                relay_options(), 0)
+                                 .value();
+  REQUIRE(records[0].payload.value == R"({"price": 12.50, "s": "}\",\\"})");
+  REQUIRE(records[1].payload == Payload{"1E2", "12345678901234567890123"});
+  REQUIRE(records[2].payload.value == "-0");
+  REQUIRE(to_nullable(records[2].headers.at(0).value) == "0.10");
+}
+
+TEST_CASE("records are read as kcat and rpk print them", "[check]") {
+  const std::string text =
+      R"({"topic":"in","partition":1,"offset":8,"tstype":"create","ts":7,"broker":1,)"
+      R"("headers":["h","1","n",null],"key":"a","payload":"x"}
+{
+  "topic": "in",
+  "key": "a",
+  "value": "x",
+  "headers": [
+    {"key": "h", "value": "1"}, {"key": "n"}
+  ],
+  "timestamp": 7,
+  "partition": 1,
+  "offset": 8
+}
+{"topic":"in","key":"a","timestamp":7,"partition":1,"offset":9}
+)";
+  const RecordList records = parse_record_lines(text, relay_options(), 0).value();
+  REQUIRE(record_lines({records[0]}) ==
+          R"({"topic":"in","partition":1,"timestamp":7,"key":"a","value":"x",)"
+          R"("headers":{"h":"1","n":null}})"
+          "\n");
+  REQUIRE(record_lines({records[1]}) == record_lines({records[0]}));
+  REQUIRE(records[2].payload == Payload{"a", std::nullopt});
+  REQUIRE_THAT(parse_record_lines(text + "{}", relay_options(), 0).error().text,
+               Catch::StartsWith("line 14: "));
 }
 
 TEST_CASE("a bad record is refused with its line number", "[check]") {
@@ -127,6 +167,8 @@ TEST_CASE("a bad record is refused with its line number", "[check]") {
       as<std::string>(), "{", "[1]", "{}", R"({"valeu": 1})", R"({"value": 1, "partition": 3})",
       R"({"value": 1, "topic": "out"})", R"({"value_base64": "!"})",
       R"({"value": 1, "timestamp": -1})", R"({"value": 1, "headers": 1})", R"({"value": 1e999})",
+      R"({"value": 1, "headers": ["h"]})", R"({"value": 1, "headers": [{}]})",
+      R"({"value": 1, "payload": 2})",
       "{\"value\":" + std::string(5000, '[') + std::string(5000, ']') + "}");
   REQUIRE_THAT(parse_record_lines("\n" + line, relay_options(), 0).error().text,
                Catch::StartsWith("line 2: "));

@@ -10,6 +10,7 @@ check_sources = files(
   'judge/verifier.cc',
   'plan/fault.cc',
   'plan/input.cc',
+  'plan/json_text.cc',
   'plan/plan.cc',
   'plan/record_lines.cc',
   'report/files.cc',

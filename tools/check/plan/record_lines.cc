@@ -10,6 +10,7 @@
 #include "protocol/base/text.h"
 #include "protocol/base/utf8.h"
 #include "tools/check/plan/input.h"
+#include "tools/check/plan/json_text.h"
 
 namespace fencepost::check {
 
@@ -21,7 +22,9 @@ Result<ordered_json> parse_record_object(const std::string& line) {
   constexpr std::array<std::string_view, 9> fields{"key",          "value",     "key_base64",
                                                    "value_base64", "topic",     "partition",
                                                    "headers",      "timestamp", "offset"};
-  constexpr int depth_max = 100;  // dump() is recursive
+  constexpr std::array<std::string_view, 5> kcat_fields{"payload", "ts", "tstype", "broker",
+                                                        "size"};
+  constexpr int depth_max = 100;  // copying a value is recursive
   bool is_too_deep = false;
   const auto limit_depth = [&](int depth, ordered_json::parse_event_t, ordered_json&) {
     is_too_deep |= depth > depth_max;
@@ -33,22 +36,63 @@ Result<ordered_json> parse_record_object(const std::string& line) {
     return invalid_argument(
         R"(expected one valid JSON object per line, such as {"key": "k1", "value": "v1"})");
   for (const auto& item : object.items())
-    if (std::ranges::count(fields, item.key()) == 0)
+    if (std::ranges::count(fields, item.key()) + std::ranges::count(kcat_fields, item.key()) == 0)
       return invalid_argument("unknown field " + client::quoted_value(item.key()) +
                               "; a record has " + join(fields, ", "));
-  if (!object.contains("value") && !object.contains("value_base64"))
+  const std::size_t value_count = object.count("value") + object.count("value_base64");
+  if (value_count > 0 && object.contains("payload"))
+    return invalid_argument("give either value or payload");
+  // rpk prints no value for a tombstone.
+  if (value_count == 0 && !object.contains("payload") && !object.contains("offset"))
     return invalid_argument("value is missing; write null for a tombstone");
   return object;
 }
 
-Nullable json_as_bytes(const ordered_json& json) {
-  if (json.is_null()) return std::nullopt;
-  return json.is_string() ? json.get<std::string>() : json.dump();
+using Members = std::map<std::string, std::string_view>;
+
+// A missing member counts as null.
+Nullable json_as_bytes(const Members& members, const std::string& name) {
+  const auto found = members.find(name);
+  if (found == members.end() || found->second == "null") return std::nullopt;
+  const std::string_view text = found->second;
+  return text.starts_with('"') ? ordered_json::parse(text).get<std::string>() : std::string(text);
 }
 
-Result<Nullable> bytes_field(const ordered_json& object, const std::string& name) {
+// kcat prints a list of alternating names and values, and rpk a list of objects.
+Result<std::vector<protocol::RecordHeader>> listed_headers(const ordered_json& list) {
+  std::vector<protocol::RecordHeader> headers;
+  for (std::size_t index = 0; index < list.size(); ++index) {
+    const ordered_json& item = list[index];
+    const bool is_pair = item.is_object();
+    if (!is_pair && ++index == list.size()) return invalid_argument("the last header has no value");
+    const ordered_json name = is_pair ? item.value("key", ordered_json()) : item;
+    const ordered_json value = is_pair ? item.value("value", ordered_json()) : list[index];
+    if (!name.is_string() || !(value.is_string() || value.is_null()))
+      return invalid_argument("the names and values in a list of headers must be strings");
+    headers.push_back(
+        {name.get<std::string>(),
+         to_optional_bytes(value.is_null() ? Nullable() : Nullable(value.get<std::string>()))});
+  }
+  return headers;
+}
+
+Result<std::vector<protocol::RecordHeader>> headers_field(const ordered_json& object,
+                                                          const Members& members) {
+  std::vector<protocol::RecordHeader> headers;
+  const auto found = object.find("headers");
+  if (found == object.end()) return headers;
+  if (found->is_array()) return listed_headers(*found);
+  if (!found->is_object()) return invalid_argument("headers must be an object or a list");
+  const Members values = json_members(members.at("headers"));
+  for (const auto& item : found->items())
+    headers.push_back({item.key(), to_optional_bytes(json_as_bytes(values, item.key()))});
+  return headers;
+}
+
+Result<Nullable> bytes_field(const ordered_json& object, const Members& members,
+                             const std::string& name) {
   const auto encoded = object.find(name + "_base64");
-  if (encoded == object.end()) return json_as_bytes(object.value(name, ordered_json()));
+  if (encoded == object.end()) return json_as_bytes(members, name);
   if (object.contains(name))
     return invalid_argument(fmt::format("give either {0} or {0}_base64", name));
   const auto bytes =
@@ -70,12 +114,13 @@ Result<TopicRecord> parse_record_line(const std::string& line, const Options& op
                                       std::int64_t first_timestamp) {
   const Result<ordered_json> object = parse_record_object(line);
   if (!object) return object.error();
-  const Result<Nullable> key = bytes_field(*object, "key");
+  const Members members = json_members(line);
+  const Result<Nullable> key = bytes_field(*object, members, "key");
   if (!key) return key.error();
-  const Result<Nullable> value = bytes_field(*object, "value");
+  const Result<Nullable> value =
+      bytes_field(*object, members, object->contains("payload") ? "payload" : "value");
   if (!value) return value.error();
-  const std::string name =
-      json_as_bytes(object->value("topic", ordered_json())).value_or(options.inputs.front().name);
+  const std::string name = json_as_bytes(members, "topic").value_or(options.inputs.front().name);
   const auto topic = std::ranges::find(options.inputs, name, &minibroker::TopicSettings::name);
   if (topic == options.inputs.end())
     return invalid_argument("topic " + client::quoted_value(name) + " is not an --input");
@@ -84,16 +129,16 @@ Result<TopicRecord> parse_record_line(const std::string& line, const Options& op
   const Result<std::int64_t> partition =
       number_field(*object, "partition",
                    payload.key ? partition_for_key(*payload.key, count) : index % count, count - 1);
-  if (!partition) return partition.error();
+  if (!partition)
+    return invalid_argument(partition.error().text + "; --input NAME:PARTITIONS adds partitions");
   const Result<std::int64_t> timestamp =
-      number_field(*object, "timestamp", first_timestamp + index, 9'999'999'999'999);
+      number_field(*object, object->contains("ts") ? "ts" : "timestamp", first_timestamp + index,
+                   9'999'999'999'999);
   if (!timestamp) return timestamp.error();
-  TopicRecord record{{name, static_cast<std::int32_t>(*partition)}, payload, *timestamp};
-  const ordered_json headers = object->value("headers", ordered_json::object());
-  if (!headers.is_object()) return invalid_argument("headers must be an object");
-  for (const auto& item : headers.items())
-    record.headers.push_back({item.key(), to_optional_bytes(json_as_bytes(item.value()))});
-  return record;
+  const Result<std::vector<protocol::RecordHeader>> headers = headers_field(*object, members);
+  if (!headers) return headers.error();
+  return TopicRecord{
+      {name, static_cast<std::int32_t>(*partition)}, payload, *timestamp, -1, *headers};
 }
 
 void set_bytes_field(ordered_json& object, const std::string& name, const Nullable& bytes) {
@@ -110,9 +155,17 @@ void set_bytes_field(ordered_json& object, const std::string& name, const Nullab
 Result<RecordList> parse_record_lines(std::string_view text, const Options& options,
                                       std::int64_t timestamp) {
   RecordList records;
-  int line_number = 0;
-  for (const std::string& line : split_at(client::decode_text(text), '\n')) {
-    ++line_number;
+  const std::string decoded = client::decode_text(text);
+  std::ptrdiff_t next_line_number = 1;
+  for (std::string_view rest = decoded; !rest.empty();) {
+    // By default, rpk spreads an object over several lines.
+    const bool is_spread = trimmed(rest.substr(0, rest.find('\n'))) == "{";
+    const std::size_t start = is_spread ? rest.find('{') : 0;
+    const std::size_t end = is_spread ? start + json_extent(rest.substr(start)) : 0;
+    const std::string line(rest.substr(0, rest.find('\n', end)));
+    rest.remove_prefix(std::min(rest.size(), line.size() + 1));
+    const std::ptrdiff_t line_number = next_line_number;
+    next_line_number += 1 + std::ranges::count(line, '\n');
     if (trimmed(line).empty()) continue;
     Result<TopicRecord> record =
         parse_record_line(line, options, static_cast<int>(records.size()), timestamp);
