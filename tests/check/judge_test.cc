@@ -1,10 +1,13 @@
 // How `fencepost check` compares output, and what it learns from two fault-free runs.
 #include <catch2/catch.hpp>
+#include <sstream>
 
 #include "protocol/base/text.h"
 #include "tools/check/judge/learning.h"
+#include "tools/check/judge/warnings.h"
 #include "tools/check/report/markup.h"
 #include "tools/check/report/report.h"
+#include "tools/check/run/log_excerpt.h"
 
 namespace fencepost::check {
 namespace {
@@ -84,6 +87,35 @@ TEST_CASE("a relay that fails without faults is not taken for an aggregate", "[c
 TEST_CASE("output that depends on the time is no violation", "[check]") {
   REQUIRE_THAT(learned("a=11@5 a=12@5 b=13@5", "a=11@6 a=12@6 b=13@6"),
                Catch::StartsWith("two fault-free runs differ") && Catch::EndsWith("--verify"));
+}
+
+TEST_CASE("a copy keeps the order of a key within each input partition", "[check]") {
+  Expectation expected;
+  expect_copies(log_of("a=1 a=2 b=3 | b=4"), {"out"}, expected);
+  const auto judge = [&](std::string_view actual) {
+    return summary_of(compare(expected, {{"out", log_of(actual)}}, false));
+  };
+  REQUIRE(judge("b=4 b=3 | a=1 a=2").empty());
+  REQUIRE(judge("a=2 a=1 b=3 b=4") == "1 key out of order");
+  REQUIRE(judge("a=1 a=2 b=3") == "1 record lost");
+}
+
+TEST_CASE("generation -1 is worth a warning only for a member of a group", "[check]") {
+  Profile profile;
+  profile.api_versions[protocol::ApiKey::end_txn] = 3;
+  profile.commits_without_generation = true;
+  REQUIRE(warnings_about(profile, {}).empty());
+  profile.api_versions[protocol::ApiKey::join_group] = 5;
+  REQUIRE_THAT(warnings_about(profile, {}).at(0), Catch::Contains("generation -1"));
+}
+
+TEST_CASE("a log is summed up by its errors, not by stack frames and braces", "[check]") {
+  std::istringstream log(
+      "started\nsend failed: fenced\n    at send (a.js:1)\n  errors: [\n  code: 90\n  retry: "
+      "no\n}\n");
+  const LogExcerpt excerpt = excerpt_of(log);
+  REQUIRE(excerpt.headline == "send failed: fenced");
+  REQUIRE(join(excerpt.lines, "|") == "send failed: fenced|code: 90|retry: no");
 }
 
 TEST_CASE("markup and characters that XML forbids are escaped", "[check]") {

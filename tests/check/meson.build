@@ -5,3 +5,6 @@ test('check parts', executable('check_test', 'judge_test.cc', 'plan_test.cc',
 check_cases = get_option('b_sanitize') == 'none' ? [] : ['usage', 'never_connected', 'fence']
 test('check command', find_program('command.py'), args: [fencepost, check_cases], timeout: 400,
   priority: 1)
+program_cases = get_option('b_sanitize') == 'none' ? [] : ['usage', 'source']
+test('check programs', find_program('programs.py'), args: [fencepost, program_cases], timeout: 600,
+  priority: 1)

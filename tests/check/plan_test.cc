@@ -34,7 +34,7 @@ std::string written(Options options, const Input& input, WaveMode mode) {
   for (const Wave& wave : input) {
     writer.write(wave, mode);
     if (!wave.aborted.empty() && mode != WaveMode::plain)
-      writer.end_transaction(mode == WaveMode::in_transaction);
+      writer.end_transaction(mode != WaveMode::with_aborted);
   }
   REQUIRE(writer.failure().empty());
   options.outputs = {"in"};
@@ -50,7 +50,27 @@ TEST_CASE("a record has the same offset in all runs that are compared", "[check]
   const std::string plain = written(options, inputs.normal, WaveMode::plain);
   REQUIRE(written(options, inputs.normal, WaveMode::with_aborted) == plain);
   REQUIRE(written(options, inputs.normal, WaveMode::in_transaction) == plain);
+  REQUIRE(written(options, inputs.normal, WaveMode::interleaved) == plain);
   REQUIRE(written(options, inputs.by_partition, WaveMode::plain) == plain);
+}
+
+TEST_CASE("overlapping transactions keep the offsets of a short input too", "[check]") {
+  const Options options = relay_options();
+  const int count = GENERATE(3, 16, 40, 80);
+  std::string lines;
+  for (int index = 0; index < count; ++index)
+    lines += "{\"value\": " + std::to_string(index) + "}\n";
+  const Input input = inputs_from(parse_record_lines(lines, options, 1000).value()).normal;
+  REQUIRE(written(options, input, WaveMode::interleaved) ==
+          written(options, input, WaveMode::plain));
+}
+
+TEST_CASE("a source gets only faults that a request times", "[check]") {
+  Options options = relay_options();
+  options.inputs.clear();
+  const std::vector<Faults> plan = plan_trials(options, profile_sending({ApiKey::produce}));
+  REQUIRE(std::ranges::count(plan, parse_faults("kill:after:Produce@2").value()) == 1);
+  for (const Faults& faults : plan) REQUIRE(faults.front().point);
 }
 
 TEST_CASE("keys go where the Java producer sends them", "[check]") {
@@ -80,7 +100,7 @@ TEST_CASE("every planned trial and combination can be replayed by its name", "[c
 TEST_CASE("the plan has only faults that fit the program and the options", "[check]") {
   Options options = relay_options();
   options.only = {"*:after:Produce", "*EndTxn"};
-  options.skip = {"burst*", "cold*", "error=*", "move-*"};
+  options.skip = {"burst*", "cold*", "error=*", "move-*", "*-broker:*"};
   options.is_single_instance = true;
   std::set<std::string_view> names;
   for (const Faults& it : plan_trials(options, profile_sending({ApiKey::fetch, ApiKey::produce})))

@@ -4,14 +4,19 @@
 usage: verdicts.py FENCEPOST [GLOB...] [-- CHECK-OPTION...]
 """
 
+import contextlib
 import fnmatch
 import functools
 import json
+import os
+import shlex
 import shutil
 import subprocess
 import sys
 from pathlib import Path
 from typing import NamedTuple
+
+import postgres
 
 HERE = Path(__file__).resolve().parent
 
@@ -21,6 +26,7 @@ class Case(NamedTuple):
     arguments: str
     expected: str = "passed"  # the verdict, or for a violation the id of its cause
     options: str = ""
+    topics: str = "--input=in --output=out"
 
 
 CAUSES = {
@@ -44,16 +50,31 @@ CAUSES = {
     "forget-state": "state-not-restored",
 }
 AT_LEAST_ONCE = "--compare at-least-once --quick"
+STORE = shlex.join([sys.executable, str(HERE / "apps/sqlite_store.py")])
+SETUP = "--setup " + shlex.quote(STORE + " create {shared}/db")
+SINK = f"--input=in {SETUP} --observe " + shlex.quote(STORE + " dump {shared}/db")
+SOURCE = f"--output=out {SETUP}"
+POSTGRES = """--input payments --setup 'createdb {run}' --teardown 'dropdb --force {run}'
+    --observe 'psql -At -c "select * from balances" {run}'"""
 CASES = {
     **{f"mistake-{name}": Case("python", f"--mistake {name}", cause) for name, cause in CAUSES.items()},
     "mistake-ignore-delivery": Case("python", "--mistake ignore-delivery", "unacknowledged-output", AT_LEAST_ONCE),
-    "hang": Case("python", "--mistake hang", "inconclusive", "--timeout 15s --only expire-session:before:TxnOffsetCommit"),
+    "hang": Case("python", "--mistake hang", "hang", "--timeout 15s --only expire-session:before:TxnOffsetCommit"),
     "python": Case("python", "", options="--budget 30s"),
     "python-at-least-once": Case("python", "--mistake no-transaction", options=AT_LEAST_ONCE),
     "python-filter": Case("python", "--shape filter --id app-{instance}", options="--quick --as-version 3.9"),
     "python-rekey": Case("python", "--shape rekey --kip848", options="--quick"),
     "python-split": Case("python", "--shape split --topics in more", options="--quick --input more:3 --output audit"),
     "python-one-id": Case("python", "--id shared", options="--quick"),
+    "sink-keyed": Case("sqlite", "keyed", topics=SINK),
+    "sink-locking": Case("sqlite", "locking", options="--quick", topics=SINK),
+    "sink-own-offsets": Case("sqlite", "own-offsets", topics=SINK),
+    "sink-append": Case("sqlite", "append", "effect-repeated", topics=SINK),
+    "sink-commit-first": Case("sqlite", "commit-first", "effect-missing", topics=SINK),
+    "source": Case("sqlite", "outbox", "source-resends", topics=SOURCE),
+    "source-at-least-once": Case("sqlite", "outbox", options="--compare at-least-once", topics=SOURCE),
+    "postgres": Case("postgres", "{run}", options="--quick", topics=POSTGRES),
+    "postgres-no-offsets": Case("postgres", "{run} --no-offsets", "effect-repeated", "--quick", POSTGRES),
     "worker": Case("worker", ""),
     "worker-unfenced": Case("worker", "--fence none", "unfenced-writer"),
     "franz-go": Case("go", ""),
@@ -67,19 +88,25 @@ CASES = {
 def launcher(language: str) -> list[str]:
     if language == "worker":
         return [sys.argv[1], "worker", "--bootstrap={bootstrap}", "--group=g", "--input=in", "--snapshots=out"]
+    if language == "sqlite":
+        return [launcher("python")[0], str(HERE / "apps/sqlite_store.py")]
     prepared = subprocess.run([HERE / "prepare", language], stdout=subprocess.PIPE, text=True, check=False)
     if prepared.returncode:
         sys.exit(prepared.returncode)
     path = prepared.stdout.strip()
+    if language == "postgres":
+        return [path, str(HERE / "../../tools/check/examples/postgres_sink.py")]
     if language == "java":
         return ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m", "-cp", path]
     return [path, str(HERE / "apps/relay.py")] if language == "python" else [path]
 
 
 def holds(name: str, case: Case, options: list[str]) -> bool:
-    command = [sys.argv[1], "check", "--input=in", "--output=out", "--json", "--quiet", *case.options.split(), *options]
+    command = [sys.argv[1], "check", *shlex.split(case.topics), "--json", "--quiet", *case.options.split(), *options]
     command += ["--", *launcher(case.language), *case.arguments.split()]
-    report = json.loads(subprocess.run(command, stdout=subprocess.PIPE, check=False).stdout)
+    command += ["{shared}/db"] if case.language == "sqlite" else []
+    with postgres.server() if case.language == "postgres" else contextlib.nullcontext({}) as environment:
+        report = json.loads(subprocess.run(command, stdout=subprocess.PIPE, env=os.environ | environment, check=False).stdout)
     failed = [it for it in report["trials"] if it["status"] == "violation"]
     outcome: str = failed[0]["cause"]["id"] if failed else report["verdict"]
     is_expected = outcome in case.expected.split(" or ")

@@ -30,6 +30,9 @@ Result<minibroker::ClusterSettings> trial_cluster(const Arguments& arguments) {
   settings.default_replication_factor = 2;
   settings.offsets_topic_num_partitions = settings.transaction_state_log_num_partitions = 1;
   settings.offsets_topic_replication_factor = settings.transaction_state_log_replication_factor = 2;
+  // With two replicas, the cluster must stay writable when a trial stops a broker.
+  settings.transaction_state_log_min_isr = 1;
+  settings.broker_session_timeout = milliseconds(1000);
   settings.auto_leader_rebalance_enable = false;
   settings.group_initial_rebalance_delay = settings.group_consumer_assignment_interval = Duration();
   settings.group_consumer_heartbeat_interval = milliseconds(500);
@@ -42,6 +45,11 @@ Result<minibroker::ClusterSettings> trial_cluster(const Arguments& arguments) {
     if (const Result<void> set = set_feature(settings, feature); !set) return set.error();
   for (const std::string& assignment : arguments.configuration)
     if (const Result<void> set = configure(settings, assignment); !set) return set.error();
+  for (const std::string& text : arguments.users) {
+    const auto user = minibroker::security::parse_user(text);
+    if (!user) return invalid_argument("--user: " + user.error().text);
+    settings.sasl.users.insert_or_assign(user->first, user->second);
+  }
   return settings;
 }
 
@@ -67,6 +75,22 @@ Result<void> add_topic(const std::string& text, minibroker::ClusterSettings& set
 
 Error option_error(std::string_view option, const std::string& value, const Error& error) {
   return invalid_argument(fmt::format("{} {}: {}", option, value, error.text));
+}
+
+Result<void> require_fitting_kind(const Options& options) {
+  if (options.outputs.empty() && options.observe_command.empty() && options.verify_command.empty())
+    return invalid_argument("--output is required, or for a sink --observe or --verify");
+  if (options.is_source() && options.outputs.empty())
+    return invalid_argument("--input is required, or for a source --output");
+  if (options.comparison == Comparison::copy && (options.is_source() || options.outputs.empty()))
+    return invalid_argument("--compare copy needs --input and --output");
+  if (!options.is_source()) return {};
+  if (!options.records_file.empty()) return invalid_argument("--records needs --input");
+  for (const std::string& name : options.only)
+    if (const Result<Faults> faults = parse_faults(name);
+        faults && opens_trial(faults->front().action))
+      return invalid_argument("--only " + name + " needs --input");
+  return {};
 }
 
 }  // namespace
@@ -106,10 +130,12 @@ Result<Options> parse_options(const Arguments& arguments) {
   if (comparison == comparison_names.end())
     return invalid_argument("--compare must be one of " + join(comparison_names, ", "));
   options.comparison = static_cast<Comparison>(comparison - comparison_names.begin());
+  if (const Result<void> fitting = require_fitting_kind(options); !fitting) return fitting.error();
   return options;
 }
 
 Result<Inputs> load_inputs(const Options& options, Instant now) {
+  if (options.is_source()) return Inputs{Input(1), Input(1), Input(1), Input(1)};
   if (options.records_file.empty()) return generate_inputs(options, to_timestamp(now));
   const Result<std::string> text = client::read_setting_file(options.records_file, "--records");
   if (!text) return text.error();

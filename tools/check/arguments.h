@@ -14,6 +14,7 @@ struct Arguments {
   std::string as_version = "4.4";
   std::vector<std::string> features;
   std::vector<std::string> configuration;
+  std::vector<std::string> users;
   std::string comparison = "auto";
   std::string timeout = "60s";
   std::string settle = "2s";

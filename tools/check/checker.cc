@@ -6,6 +6,7 @@
 #include "protocol/base/text.h"
 #include "tools/check/job_pool.h"
 #include "tools/check/judge/learning.h"
+#include "tools/check/judge/warnings.h"
 #include "tools/check/plan/plan.h"
 #include "tools/check/runner.h"
 
@@ -49,7 +50,7 @@ class Checker {
       : options_(options),
         inputs_(inputs),
         show_progress_(show_progress),
-        runner_(options, inputs) {}
+        runner_(options_, inputs) {}
 
   Result<CheckResult> run() {
     if (const Result<void> learned = learn_from_fault_free_runs(); !learned) return learned.error();
@@ -63,6 +64,7 @@ class Checker {
       shrink();
       note_forced_restarts();
     }
+    warn();
     decide();
     return std::move(result_);
   }
@@ -86,7 +88,8 @@ class Checker {
     const auto may_select = [](const std::string& it) {
       return it.starts_with("burst") || is_trial_pattern(it.substr(0, 5));
     };
-    return !options_.only_lists && options_.verify_command.empty() &&
+    return !options_.only_lists && options_.verify_command.empty() && !options_.is_source() &&
+           (options_.comparison != Comparison::copy || !options_.observe_command.empty()) &&
            (options_.only.empty() || std::ranges::any_of(options_.only, may_select));
   }
 
@@ -112,7 +115,15 @@ class Checker {
       set_expectations(runs);
       return {};
     }
-    const Error problem = failed->run.problem.value_or(Error());
+    if (failed->run.profile.has_port_conflict && options_.jobs != 1 && !pool_.is_interrupted()) {
+      result_.notes.emplace_back(
+          "the program needs a fixed port, so it ran as with --jobs 1 --single-instance");
+      jobs_ = 1;
+      options_.jobs = 1;
+      options_.is_single_instance = true;
+      return learn_from_fault_free_runs();
+    }
+    Error problem = failed->run.problem.value_or(Error());
     if (problem.kind == ErrorKind::invalid_argument) return problem;
     if (!pool_.is_interrupted())
       result_.trials.push_back(runner_.conclude(*failed, known_.profile));
@@ -120,33 +131,64 @@ class Checker {
     return {};
   }
 
+  // Why the output of a fault-free run proves nothing; empty if it does. Notes the empty parts.
+  std::string note_missing_output(const Output& output) {
+    const Profile& profile = known_.profile;
+    std::vector<std::string> missing;
+    for (const auto& [topic, records] : output)
+      if (topic == observed_topic && !profile.changes_observed_state)
+        missing.emplace_back("the program changed nothing that --observe prints");
+      else if (topic != observed_topic && records.empty())
+        missing.push_back("the program committed nothing to topic " + topic);
+    if (missing.empty() || missing.size() < output.size() ||
+        (options_.comparison == Comparison::copy && profile.commits_all_offsets)) {
+      std::ranges::copy(missing, std::back_inserter(result_.notes));
+      return "";
+    }
+    if (profile.starts_at_log_end)
+      missing.emplace_back("it skipped the first input, as auto.offset.reset=latest does");
+    if (!profile.written_topics.empty())
+      missing.push_back("it sent records to " + join(profile.written_topics, ", "));
+    else if (options_.is_source())
+      missing.emplace_back("if it reads a topic, give it --input");
+    else
+      missing.emplace_back("if it needs particular input, give it --records");
+    return join(missing, "; ");
+  }
+
+  Result<void> learn_output(const RecordList& input, std::vector<SavedRun>& runs) {
+    const bool is_copy = options_.comparison == Comparison::copy;
+    Output learnable = known_.normal.output;
+    if (is_copy)
+      std::erase_if(learnable, [](const auto& it) { return it.first != observed_topic; });
+    const Result<Lesson> lesson = learn(input, learnable, runs[1].run.output, options_.comparison);
+    if (!lesson) return lesson.error();
+    std::ranges::copy(lesson->notes, std::back_inserter(result_.notes));
+    known_.normal = lesson->expectation;
+    known_.burst = {runs.back().run.output, known_.normal.comparisons};
+    if (is_copy) {
+      expect_copies(input, options_.outputs, known_.normal);
+      expect_copies(committed_records(inputs_.burst), options_.outputs, known_.burst);
+    }
+    for (Run* it : {&runs[0].run, &runs[1].run})
+      it->findings = compare(known_.normal, it->output, false);
+    // One complete run cannot tell a wrong value from one that depends on the time.
+    Findings& first = runs[0].run.findings;
+    if (known_.profile.starts_at_log_end && !is_copy &&
+        std::ranges::count(first, Harm::lost, &Finding::harm) < std::ssize(first))
+      first = skipped_input(inputs_.normal.front().records, known_.profile);
+    return {};
+  }
+
   void set_expectations(std::vector<SavedRun>& runs) {
     const RecordList input = committed_records(inputs_.normal);
     // Only the second run starts with empty topics, where there is nothing to skip.
-    const Output& complete = runs[known_.profile.starts_at_log_end ? 1 : 0].run.output;
-    for (const auto& [topic, records] : complete)
-      if (records.empty())
-        result_.notes.push_back("the program committed nothing to topic " + topic);
-    if (result_.notes.size() == complete.size()) {
-      const std::string written = join(known_.profile.written_topics, ", ");
-      result_.reason = join(std::exchange(result_.notes, {}), "; ") +
-                       (written.empty() ? "; if it needs particular input, give it --records"
-                                        : "; it sent records to " + written);
-      return;
-    }
-    known_.normal.output = complete;
-    if (options_.verify_command.empty()) {
-      const Result<Lesson> lesson = learn(input, complete, runs[1].run.output, options_.comparison);
-      if (!lesson) {
-        result_.reason = lesson.error().text;
-        return;
-      }
-      std::ranges::copy(lesson->notes, std::back_inserter(result_.notes));
-      known_.normal = lesson->expectation;
-      known_.burst = {runs.back().run.output, known_.normal.comparisons};
-      for (Run* it : {&runs[0].run, &runs[1].run})
-        it->findings = compare(known_.normal, it->output, false);
-    }
+    known_.normal.output = runs[known_.profile.starts_at_log_end ? 1 : 0].run.output;
+    result_.reason = note_missing_output(known_.normal.output);
+    if (result_.reason.empty() && options_.verify_command.empty())
+      if (const Result<void> learned = learn_output(input, runs); !learned)
+        result_.reason = learned.error().text;
+    if (!result_.reason.empty()) return;
     result_.input_count = input.size();
     result_.expectation = known_.normal;
     for (const SavedRun& it : runs)
@@ -238,6 +280,16 @@ class Checker {
                       names.size() > 1 ? fmt::format(" and {} more", names.size() - 1) : ""));
   }
 
+  void warn() {
+    Profile seen = known_.profile;
+    for (const TrialResult& it : result_.trials)
+      seen.written_topics.insert(it.written_topics.begin(), it.written_topics.end());
+    result_.warnings = warnings_about(seen, options_);
+    for (const TrialResult& it : result_.trials)
+      if (it.status == Status::not_reached && !it.reason.empty())
+        result_.warnings.push_back("the program cannot read the input of " + it.name);
+  }
+
   void decide() {
     result_.duration = elapsed();
     if (result_.count(Status::violation) > 0)
@@ -254,7 +306,7 @@ class Checker {
       result_.notes.emplace_back("the program reads its input with read_uncommitted");
   }
 
-  const Options& options_;
+  Options options_;
   const Inputs& inputs_;
   const ShowProgress& show_progress_;
   Runner runner_;

@@ -11,9 +11,9 @@
 
 namespace fencepost::check {
 
-enum class Comparison { automatic, exact, any_order, last_value, at_least_once };
-constexpr std::array<std::string_view, 5> comparison_names{"auto", "exact", "any-order",
-                                                           "last-value", "at-least-once"};
+enum class Comparison { automatic, exact, any_order, last_value, at_least_once, copy };
+constexpr std::array<std::string_view, 6> comparison_names{
+    "auto", "exact", "any-order", "last-value", "at-least-once", "copy"};
 
 struct Options {
   std::vector<std::string> command;
@@ -25,6 +25,9 @@ struct Options {
 
   Comparison comparison = Comparison::automatic;
   std::string verify_command;
+  std::string setup_command;
+  std::string teardown_command;
+  std::string observe_command;
   Duration timeout = std::chrono::seconds(60);  // without progress
   Duration settle = std::chrono::seconds(2);    // of silence, before output counts as complete
 
@@ -42,6 +45,8 @@ struct Options {
   std::filesystem::path logs;
   std::vector<std::string> replay_prefix;  // the command line without trial selection and program
 
+  // A source reads no topic; its work comes from outside Kafka.
+  [[nodiscard]] bool is_source() const { return inputs.empty(); }
   [[nodiscard]] bool is_input(const std::string& topic) const {
     return std::ranges::count(inputs, topic, &minibroker::TopicSettings::name) > 0;
   }

@@ -8,13 +8,21 @@
 
 #include "protocol/api.h"
 #include "protocol/base/time.h"
+#include "protocol/topic_partition.h"
 
 namespace fencepost::check {
 
 struct Profile {
   std::map<protocol::ApiKey, int> api_versions;  // of every request that it sent
   std::set<std::string> written_topics;
+  std::set<std::string> plainly_written_topics;  // outside a transaction
   std::set<std::string> read_topics;
+  std::map<TopicPartition, std::int64_t> first_fetched_offsets;  // of the input
+  std::set<std::string> committed_topics;  // for which it has committed offsets
+  bool changes_observed_state = false;
+  bool has_port_conflict = false;
+  bool commits_without_generation = false;
+  bool has_repeated_work = false;  // it started again, fetched input again or had a write fail
   bool reads_uncommitted = false;
   bool starts_at_log_end = false;    // its first Fetch skipped input
   bool commits_all_offsets = false;  // by the end of the run

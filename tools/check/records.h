@@ -39,4 +39,8 @@ using RecordList = std::vector<TopicRecord>;
 // Committed records by topic, sorted by partition and offset.
 using Output = std::map<std::string, RecordList>;
 
+// Stands for a topic in an Output, with a record for each line that --observe printed. No real
+// topic can have this name.
+constexpr const char* observed_topic = "(observed)";
+
 }  // namespace fencepost::check

@@ -11,21 +11,27 @@ struct TrialResult {
   std::string name;
   Faults faults;
   Status status = Status::not_run;
-  std::string reason = {};  // if inconclusive
+  std::string reason = {};  // if inconclusive, or why the faults do not apply to the program
   Duration duration{};
   std::filesystem::path folder = {};
   std::vector<std::string> restart_reasons = {};
+  Faults injected = {};
+  std::set<std::string> written_topics = {};
   // For a violation, a hole or an inconclusive trial.
   Findings findings = {};
   Diagnosis diagnosis = {};
   History history = {};
   std::string replay = {};
+  // For a run that did not catch up.
+  std::vector<std::string> log_lines = {};
+  SharedEntry last_refused = {};
 };
 
 struct CheckResult {
   Status verdict = Status::inconclusive;  // passed, violation or inconclusive
   std::string reason;                     // if inconclusive
   std::vector<std::string> notes;
+  std::vector<std::string> warnings;
   Profile profile;
   Expectation expectation;
   std::size_t input_count = 0;

@@ -8,6 +8,7 @@
 #include "tools/check/judge/verifier.h"
 #include "tools/check/plan/plan.h"
 #include "tools/check/report/files.h"
+#include "tools/check/run/shell_command.h"
 
 namespace fencepost::check {
 
@@ -26,6 +27,64 @@ Result<void> save_run(const RunSetup& setup, const Run& run) {
   Result<void> saved = save_file(setup.deployment.folder / "requests.log", lines);
   const bool are_records_needed = setup.known == nullptr || !run.findings.empty();
   return saved && are_records_needed ? save_records(setup, run.output) : saved;
+}
+
+// Returns the process, which owns what the command has left running, such as a server.
+Result<std::unique_ptr<Process>> run_hook(const RunSetup& setup, const std::string& name,
+                                          const std::string& command) {
+  if (command.empty()) return std::unique_ptr<Process>();
+  const Launch launch = setup.deployment.shell_launch(name, command);
+  Result<std::unique_ptr<Process>> process = Process::start(launch, setup.watchdog);
+  if (!process) return process;
+  const Result<int> code = wait_for_command(**process, "--" + name, setup.options, {});
+  if (!code) return code.error();
+  if (*code != 0) return command_failure("--" + name, *code, launch.log_file);
+  return process;
+}
+
+// Neither command is interrupted, and --teardown also follows a failed --setup, so that a
+// cancelled run leaves no database behind.
+Run run_between_hooks(const RunSetup& setup, const std::function<Run(const RunSetup&)>& script) {
+  Run run;
+  const auto prepared = run_hook(setup, "setup", setup.options.setup_command);
+  try {
+    if (prepared)
+      run = script(setup);
+    else
+      run.problem = prepared.error();
+  } catch (const std::system_error& error) {
+    run.problem = Error{ErrorKind::io, error.what()};
+  }
+  const auto ended = run_hook(setup, "teardown", setup.options.teardown_command);
+  if (!ended && !run.problem) run.problem = ended.error();
+  return run;
+}
+
+// Whether a fault is to blame for the run's hang or crash loop, and the program for not recovering.
+bool is_stalled_by_fault(const Run& run) {
+  const bool is_cluster_unusable =
+      run.last_refused && run.last_refused->response &&
+      run.last_refused->response->error == protocol::ErrorCode::not_enough_replicas &&
+      has_action(run.injected, Action::stop_broker);
+  return run.stall && run.findings.empty() && !is_cluster_unusable &&
+         std::ranges::any_of(run.injected,
+                             [](const Fault& it) { return it.action != Action::cold; });
+}
+
+// Some clients ask for read_committed and still deliver aborted records, so the output decides.
+// Aborted copies of --records cannot be told from duplicates, unless nothing else explains those.
+bool is_surplus_aborted(const RunSetup& setup, const Faults& faults, const Output& output,
+                        const Profile& seen) {
+  if (!writes_aborted_input(faults)) return false;
+  if (seen.reads_uncommitted || (faults.size() == 1 && !seen.has_repeated_work)) return true;
+  if (!setup.options.records_file.empty()) return false;
+  for (const auto& [topic, records] : output)
+    for (const TopicRecord& record : records)
+      for (const TopicRecord& aborted : setup.input.at(1).aborted)
+        if (record.payload.value.value_or("").find(aborted.payload.value.value_or("")) !=
+            std::string::npos)
+          return true;
+  return false;
 }
 
 }  // namespace
@@ -51,15 +110,32 @@ TrialResult Runner::trial(const Faults& faults, const Knowledge& known,
                      [&](const Output& output, const Profile& seen) -> Result<Findings> {
                        if (!options_.verify_command.empty()) return verify(setup, output);
                        return compare(is_burst ? known.burst : known.normal, output,
-                                      seen.reads_uncommitted && writes_aborted_input(faults));
+                                      is_surplus_aborted(setup, faults, output, seen));
                      });
   };
   TrialResult blank{name_of(faults), faults};
+  bool has_stalled = false;
   for (int attempt = 1;; ++attempt) {
     const SavedRun saved = run_and_save(blank, is_burst ? inputs_.burst : inputs_.normal,
                                         &known.profile, stop, script);
     if (stop.stop_requested()) return blank;
     TrialResult result = conclude(saved, known.profile);
+    if (const std::optional<Harm> stall = saved.run.stall;
+        stall && is_stalled_by_fault(saved.run)) {
+      // Many clients need an extra library for a codec. To stop without one harms no record.
+      if (compresses_input(saved.run.injected.front().action) && faults.size() == 1) {
+        result.status = Status::not_reached;
+        return result;
+      }
+      if (std::exchange(has_stalled, true)) {
+        result.status = Status::violation;
+        result.findings = {{*stall, {}, result.reason}};
+        result.diagnosis = {.id = *stall == Harm::hang ? "hang" : "crash-loop",
+                            .text = "",
+                            .lab = "",
+                            .is_shown = false};
+      }
+    }
     const bool is_open =
         result.status == Status::inconclusive || result.status == Status::not_reached;
     if (!is_open || attempt == 2) return result;
@@ -70,10 +146,12 @@ TrialResult Runner::conclude(const SavedRun& saved, const Profile& fault_free) c
   const Run& run = saved.run;
   TrialResult result = saved.result;
   result.restart_reasons = run.restart_reasons;
+  result.injected = run.injected;
+  result.written_topics = run.profile.written_topics;
   result.status = run.has_reached_faults ? Status::passed : Status::not_reached;
   if (!run.findings.empty()) {
     // A late request that was never delivered excuses nothing.
-    Faults causes = result.faults;
+    Faults causes = run.injected;
     if (!run.has_reached_faults)
       std::erase_if(causes, [](const Fault& it) { return it.action == Action::late_duplicate; });
     const bool is_excused = !options_.is_strict && is_kafka_hole(causes, options_, fault_free);
@@ -83,6 +161,8 @@ TrialResult Runner::conclude(const SavedRun& saved, const Profile& fault_free) c
   } else if (run.problem) {
     result.status = Status::inconclusive;
     result.reason = run.problem->text;
+    result.log_lines = run.log_lines;
+    result.last_refused = run.last_refused;
   } else {
     return result;
   }
@@ -103,8 +183,11 @@ SavedRun Runner::run_and_save(TrialResult result, const Input& input, const Prof
   const auto start = std::chrono::steady_clock::now();
   Run run;
   try {
-    std::filesystem::create_directories(result.folder);
-    run = script(setup);
+    std::filesystem::create_directories(setup.deployment.shared_folder());
+    run = run_between_hooks(setup, script);
+    std::error_code ignored;
+    if (run.findings.empty() && !run.problem)
+      std::filesystem::remove_all(setup.deployment.shared_folder(), ignored);
     if (const Result<void> saved = save_run(setup, run); !saved) run.problem = saved.error();
   } catch (const std::system_error& error) {
     run.problem = Error{ErrorKind::io, error.what()};

@@ -28,7 +28,8 @@ class Runner {
 
   // Only --verify can find fault with it.
   SavedRun fault_free(const std::string& name, const Input& input, const std::stop_token& stop);
-  // Repeats the trial once if it is inconclusive or misses its fault.
+  // Repeats the trial once if it is inconclusive or misses its fault. A hang or crash loop that
+  // follows an injected fault both times is a violation.
   TrialResult trial(const Faults& faults, const Knowledge& known, const std::stop_token& stop);
   [[nodiscard]] TrialResult conclude(const SavedRun& saved, const Profile& fault_free) const;
 

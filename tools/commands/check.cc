@@ -108,12 +108,11 @@ CLI::Option* add_repeatable(CLI::App& app, const std::string& name,
 void add_check_setup(CLI::App& app, check::Arguments& it) {
   app.option_defaults()->group(check_setup_group);
   add_repeatable(app, "--input", it.inputs,
-                 "Topic that the program reads, as NAME[:PARTITIONS][:compact]")
-      ->delimiter(',')
-      ->required();
-  add_repeatable(app, "--output", it.outputs, "Topic whose committed records are checked")
-      ->delimiter(',')
-      ->required();
+                 "Topic that the program reads, as NAME[:PARTITIONS][:compact]; none for a source")
+      ->delimiter(',');
+  add_repeatable(app, "--output", it.outputs,
+                 "Topic whose committed records are checked; none for a sink")
+      ->delimiter(',');
   add_repeatable(app, "--topic", it.topics, "Another topic to create")->delimiter(',');
   CLI::Option* records = app.add_option("--records", it.options.records_file,
                                         "File with the input as JSON lines (default: generated)");
@@ -122,20 +121,25 @@ void add_check_setup(CLI::App& app, check::Arguments& it) {
       ->capture_default_str()
       ->excludes(records);
   CLI::Option* compare = app.add_option("--compare", it.comparison,
-                                        "auto, exact, any-order, last-value or at-least-once")
+                                        "auto, exact, any-order, last-value, at-least-once or copy")
                              ->capture_default_str();
   app.add_option(
          "--verify", it.options.verify_command,
          "Shell command that reads the output as JSON lines, and exits with 0 if it is right")
       ->excludes(compare);
+  app.add_option("--setup", it.options.setup_command, "Shell command to run before each run");
+  app.add_option("--teardown", it.options.teardown_command, "Shell command to run after each run");
+  app.add_option("--observe", it.options.observe_command,
+                 "Shell command that prints the state outside Kafka, one line per row");
   app.add_flag("--strict", it.options.is_strict, "Fail the program for Kafka's own holes too");
-  app.add_option("--timeout", it.timeout, "Time without progress that makes a run inconclusive")
+  app.add_option("--timeout", it.timeout, "Time without progress that counts as a hang")
       ->capture_default_str();
   app.add_option("--settle", it.settle, "Time without output after which the output is complete")
       ->capture_default_str();
   app.add_option("--as-version", it.as_version, "Kafka release to emulate")->capture_default_str();
   add_repeatable(app, "--feature", it.features, "Feature level, such as transaction.version=0");
   add_repeatable(app, "-c,--config", it.configuration, "Broker setting as key=value");
+  add_repeatable(app, "--user", it.users, "Require a SASL login, and accept this name:password");
   app.add_option("--seed", it.options.seed, "Seed for the cluster and for --budget")
       ->check(CLI::NonNegativeNumber.description(""))
       ->capture_default_str();
@@ -145,7 +149,7 @@ void add_check_setup(CLI::App& app, check::Arguments& it) {
 
 void add_check_selection(CLI::App& app, check::Arguments& it) {
   app.option_defaults()->group("Trials");
-  app.add_flag("--quick", it.options.is_quick, "Run only the two dozen most telling trials");
+  app.add_flag("--quick", it.options.is_quick, "Run only the 30 or so most telling trials");
   add_repeatable(app, "--only", it.options.only,
                  "Trial to run, such as kill:after:EndTxn, or a glob");
   add_repeatable(app, "--skip", it.options.skip, "Trial to leave out, or a glob");
@@ -171,7 +175,7 @@ void add_check(CLI::App& app, int& exit_code) {
   sub->add_option(
          "program", command->arguments.options.command,
          "The command, after --. It gets BOOTSTRAP_SERVERS in its environment; {bootstrap}, "
-         "{instance} and {dir} in its arguments are replaced")
+         "{instance}, {dir}, {shared} and {run} in its arguments are replaced")
       ->expected(CLI::detail::expected_max_vector_size, -1)
       ->allow_extra_args(false)
       ->take_all()

@@ -90,6 +90,8 @@ Findings compare_last_values(const RecordList& expected, const RecordList& actua
 }  // namespace
 
 bool is_irreparable(const Finding& finding) {
+  // Unlike a record, a row can still be updated or deleted.
+  if (finding.record.partition.topic == observed_topic) return finding.harm == Harm::duplicated;
   return finding.harm != Harm::lost && finding.harm != Harm::wrong_value &&
          finding.harm != Harm::rejected;
 }
@@ -102,10 +104,10 @@ Findings compare_topic(const RecordList& expected, const RecordList& actual, Com
     for (Finding& it : findings)
       if (it.harm != Harm::lost) it.harm = Harm::aborted;
   } else if (comparison == Comparison::at_least_once) {
-    std::erase_if(findings, is_irreparable);
+    std::erase_if(findings, [](const Finding& it) { return it.harm != Harm::lost; });
   }
-  return findings.empty() && comparison == Comparison::exact ? compare_order(expected, actual)
-                                                             : findings;
+  const bool needs_order = comparison == Comparison::exact || comparison == Comparison::copy;
+  return findings.empty() && needs_order ? compare_order(expected, actual) : findings;
 }
 
 Findings compare(const Expectation& expected, const Output& actual, bool has_read_aborted) {
@@ -122,7 +124,15 @@ std::string payload_text(const Payload& payload) {
   return shortened(payload.key) + "=" + shortened(payload.value);
 }
 
+std::string record_text(const TopicRecord& record) {
+  return record.partition.topic == observed_topic ? shortened(record.payload.value)
+                                                  : payload_text(record.payload);
+}
+
 std::string place_text(const TopicRecord& record) {
+  if (record.partition.topic == observed_topic)
+    return record.offset < 0 ? "the observed state"
+                             : fmt::format("line {} of the observed state", record.offset);
   if (record.offset < 0) return record.partition.topic;
   return fmt::format("{}@{}", to_string(record.partition), record.offset);
 }

@@ -6,11 +6,25 @@
 
 namespace fencepost::check {
 
-enum class Harm { aborted, lost, duplicated, unexpected, reordered, wrong_value, rejected };
+enum class Harm {
+  aborted,
+  lost,
+  duplicated,
+  unexpected,
+  reordered,
+  wrong_value,
+  rejected,
+  hang,
+  crash_loop
+};
+
+constexpr bool concerns_record(Harm harm) {
+  return harm < Harm::rejected;
+}
 
 struct Finding {
   Harm harm = Harm::lost;
-  TopicRecord record;       // without an offset if lost; empty if --verify rejected the output
+  TopicRecord record;       // without an offset if lost; empty unless the harm concerns a record
   std::string detail = {};  // "first at out-0@3"
 };
 using Findings = std::vector<Finding>;
@@ -31,6 +45,8 @@ Findings compare(const Expectation& expected, const Output& actual, bool has_rea
 
 // "k1=100001", shortened and safe to print.
 std::string payload_text(const Payload& payload);
+// The same, or only the line for one that --observe printed.
+std::string record_text(const TopicRecord& record);
 // "out-0@3", or only the topic for a record without an offset.
 std::string place_text(const TopicRecord& record);
 

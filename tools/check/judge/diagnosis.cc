@@ -43,7 +43,14 @@ Guess guess_from_consumer_settings(const Violation& it) {
                      "Set isolation.level=read_committed.",
                      "01-visibility",
                      {near_fault(it, ApiKey::fetch)}};
-  if (it.fault_free.starts_at_log_end)
+  if (has_harm(it, Harm::aborted))
+    return Diagnosis{"aborted-records-delivered",
+                     "The consumer fetches with read_committed, but aborted records reach the "
+                     "output. The broker only lists aborted transactions; the client library must "
+                     "drop their records, and this one does not.",
+                     "01-visibility",
+                     {near_fault(it, ApiKey::fetch)}};
+  if (it.fault_free.starts_at_log_end && may_have(it, Harm::lost))
     return Diagnosis{"starts-at-latest",
                      "Without a committed offset, the consumer starts at the end of the log and "
                      "skips the input that is already there. Set auto.offset.reset=earliest.",
@@ -58,6 +65,43 @@ Guess guess_from_consumer_settings(const Violation& it) {
   return std::nullopt;
 }
 
+// The requests show nothing of a database, so the usual causes do not apply.
+Guess guess_from_outside_state(const Violation& it) {
+  const Finding& first = it.findings.front();
+  if (it.options.is_source() && first.harm == Harm::duplicated)
+    return Diagnosis{
+        "source-resends",
+        "The program sent records again that the broker had already accepted. It cannot "
+        "write to Kafka and mark its work as done in one step. Store its position in a "
+        "Kafka transaction, or accept duplicates with --compare at-least-once.",
+        "11-crash-in-a-commit",
+        {},
+        trail_of(first, it.history).size() > 1};
+  if (it.options.is_source())
+    return Diagnosis{"unknown",
+                     "Work must count as done only after the broker has acknowledged its records.",
+                     "11-crash-in-a-commit",
+                     {},
+                     false};
+  if (first.record.partition.topic != observed_topic && !it.options.outputs.empty())
+    return std::nullopt;
+  if (History seen = input_fetched_twice(it.history);
+      !seen.empty() && may_have(it, Harm::duplicated))
+    return Diagnosis{
+        "effect-repeated",
+        "The program fetched input a second time, and repeated its effect outside Kafka. "
+        "Make the write idempotent, for example with partition and offset as a unique "
+        "key, or store the offsets in the same database transaction.",
+        "11-crash-in-a-commit", seen, has_harm(it, Harm::duplicated)};
+  return Diagnosis{
+      "effect-missing",
+      "An offset must be committed or stored only together with the write outside Kafka, or after "
+      "it. Look for enable.auto.commit=true, and for an ignored database error.",
+      "11-crash-in-a-commit",
+      {near_fault(it, ApiKey::offset_commit)},
+      false};
+}
+
 Guess guess_without_transaction(const Violation& it) {
   const SharedEntry write = near_fault(it, [&](const Entry& entry) {
     return entry.is(ApiKey::produce) && entry.request.transactional_id.empty() &&
@@ -65,7 +109,7 @@ Guess guess_without_transaction(const Violation& it) {
              return it.options.is_output(topic);
            });
   });
-  if (!write) return std::nullopt;
+  if (!write || it.faults.empty()) return std::nullopt;
   if (has_action(it.faults, Action::freeze))
     return Diagnosis{
         "unfenced-writer",
@@ -86,8 +130,18 @@ Guess guess_without_transaction(const Violation& it) {
                    {near_fault(it, ApiKey::offset_fetch)}};
 }
 
+Guess guess_from_failed_send(const Violation& it) {
+  const History seen = commit_after_failed_send(it.findings, it.history);
+  if (seen.empty()) return std::nullopt;
+  return Diagnosis{"commit-after-failed-send",
+                   "A send failed, and the transaction was committed without its records. Wait for "
+                   "the result of every send before the commit, and abort if one has failed.",
+                   "11-crash-in-a-commit", seen};
+}
+
 Guess guess_from_offset_commits(const Violation& it) {
-  if (it.fault_free.sends(ApiKey::offset_commit))
+  if (it.fault_free.sends(ApiKey::offset_commit) && it.fault_free.sends(ApiKey::end_txn) &&
+      !it.faults.empty())
     return Diagnosis{"offsets-outside-transaction",
                      "Offsets are committed with OffsetCommit, outside the transaction, so one can "
                      "succeed without the other. Send them with sendOffsetsToTransaction, and set "
@@ -95,7 +149,13 @@ Guess guess_from_offset_commits(const Violation& it) {
                      "11-crash-in-a-commit",
                      {near_fault(it, ApiKey::offset_commit), near_fault(it, ApiKey::offset_fetch)}};
   if (!may_have(it, Harm::duplicated)) return std::nullopt;
-  if (!it.fault_free.commits_all_offsets)
+  if (History seen = offsets_read_before_fencing(it.history); !seen.empty())
+    return Diagnosis{"offsets-read-before-init",
+                     "The program read its offsets before InitProducerId had fenced the other "
+                     "instance, which committed in between. Call initTransactions first, and read "
+                     "the offsets afterwards.",
+                     "04-takeover", seen};
+  if (!it.fault_free.commits_all_offsets && !it.faults.empty())
     return Diagnosis{
         "offsets-incomplete",
         "Even without faults, the committed offsets do not cover the processed input. "
@@ -167,11 +227,15 @@ Diagnosis guess_from_findings(const Violation& it) {
     return {"reordered",
             "Records of one key were written out of order. Send and retry them in input order.",
             "07-late-produce"};
+  if (it.faults.empty() && !has_harm(it, Harm::rejected))
+    return {"unknown",
+            "The output is wrong without any fault. Compare input.jsonl and output.jsonl.",
+            "01-visibility"};
   if (has_harm(it, Harm::rejected))
     return {"unknown", "The requests show no well-known mistake. See verify.log.", "01-visibility"};
   if (may_have(it, Harm::lost) && may_have(it, Harm::duplicated))
     return {"state-not-restored",
-            "Values differ from those of a fault-free run, so the program's state does not match "
+            "Values differ from those of a fault-free run. The program's state may not match "
             "its offsets. Store the state in the transaction, and reload all of it after a start, "
             "a rebalance or an abort.",
             "03-recovery-bound",
@@ -196,10 +260,13 @@ Diagnosis best_guess(const Violation& it) {
         "Without KIP-890, a producer keeps its epoch between transactions, so a late EndTxn ends "
         "the next one. The remedy is a client with EndTxn v5 and transaction.version=2.",
         "08-late-end"};
-  for (const auto guess : {guess_from_consumer_settings, guess_without_transaction,
-                           guess_from_offset_commits, guess_from_transactions})
+  for (const auto guess :
+       {guess_from_consumer_settings, guess_from_outside_state, guess_without_transaction,
+        guess_from_failed_send, guess_from_offset_commits, guess_from_transactions})
     if (const Guess diagnosis = guess(it)) return *diagnosis;
-  return guess_from_findings(it);
+  Diagnosis hint = guess_from_findings(it);
+  hint.is_shown = false;
+  return hint;
 }
 
 }  // namespace

@@ -16,6 +16,7 @@ struct Diagnosis {
   std::string text;
   std::string lab;
   History evidence = {};  // the few entries that matter, in order
+  bool is_shown = true;   // false: the requests do not show it, so the text says what to check
 };
 
 struct Violation {

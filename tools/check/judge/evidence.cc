@@ -105,6 +105,63 @@ History abort_without_rewind(const History& history) {
   return {};
 }
 
+History commit_after_failed_send(const Findings& findings, const History& history) {
+  const auto lost = std::ranges::find(findings, Harm::lost, &Finding::harm);
+  if (lost == findings.end()) return {};
+  SharedEntry failed;
+  for (const SharedEntry& entry : history) {
+    if (entry->is(ApiKey::produce) && entry->response && carries(*entry, *lost))
+      failed = entry->succeeded() ? nullptr : entry;
+    if (!failed || !entry->succeeded() ||
+        entry->request.transactional_id != failed->request.transactional_id)
+      continue;
+    if (entry->request.is_commit == true) return {failed, entry};
+    if (entry->is(ApiKey::end_txn) || entry->is(ApiKey::init_producer_id)) failed = nullptr;
+  }
+  return {};
+}
+
+History offsets_read_before_fencing(const History& history) {
+  struct Start {
+    SharedEntry read;
+    std::map<std::string, SharedEntry> commits;  // of other processes since, by transactional id
+    History evidence;
+  };
+  std::map<std::string, Start> processes;
+  for (const SharedEntry& entry : history) {
+    if (!entry->succeeded()) continue;
+    Start& own = processes[entry->process];
+    const std::string& id = entry->request.transactional_id;
+    if (entry->is(ApiKey::offset_fetch)) own = {entry, {}, {}};
+    if (entry->is(ApiKey::init_producer_id) && own.read && own.commits.contains(id))
+      own.evidence = {own.read, own.commits.at(id), entry};
+    if (entry->request.is_commit != true) continue;
+    if (!own.evidence.empty()) return own.evidence;
+    for (auto& [process, other] : processes)
+      if (process != entry->process) other.commits[id] = entry;
+  }
+  return {};
+}
+
+History input_fetched_twice(const History& history) {
+  struct Fetched {
+    std::int64_t offset;
+    SharedEntry entry;
+  };
+  std::map<TopicPartition, Fetched> latest;
+  for (const SharedEntry& entry : history) {
+    if (!entry->is(ApiKey::fetch) || !entry->response) continue;
+    for (const auto& it : entry->response->partitions) {
+      if (!it.offset || it.record_count.value_or(0) == 0) continue;
+      const auto earlier = latest.find(it.partition);
+      if (earlier != latest.end() && *it.offset <= earlier->second.offset)
+        return {earlier->second.entry, entry};
+      latest.insert_or_assign(it.partition, Fetched{*it.offset, entry});
+    }
+  }
+  return {};
+}
+
 History commit_without_offsets(const History& history) {
   for (const ObservedTransaction& it : transactions_in(history))
     if (it.is_committed() && !it.offsets) return {it.writes.front(), it.end};

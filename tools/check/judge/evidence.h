@@ -12,6 +12,12 @@ History trail_of(const Finding& finding, const History& history);
 
 // A process commits offsets after a failed transaction, without having fetched any record again.
 History abort_without_rewind(const History& history);
+// The write of a lost record fails, and its transaction commits all the same.
+History commit_after_failed_send(const Findings& findings, const History& history);
+// A process reads its offsets, its predecessor commits, and only then does InitProducerId fence it.
+History offsets_read_before_fencing(const History& history);
+// Two Fetch responses that carry the same input record.
+History input_fetched_twice(const History& history);
 History commit_without_offsets(const History& history);
 History commit_across_rebalance(const History& history);
 

@@ -105,7 +105,7 @@ Result<TopicLesson> learn_topic(const RecordList& input, const RecordList& first
       compare_topic(first, second, strictest == last_value ? last_value : exact).front();
   return invalid_argument(fmt::format(
       "({} and {} records; one difference is {}); {}", first.size(), second.size(),
-      payload_text(example.record.payload),
+      record_text(example.record),
       is_table           ? "try --compare last-value"
       : agree(any_order) ? "try --compare any-order"
                          : "if the output depends on time or chance, judge it with --verify"));
@@ -117,14 +117,49 @@ Result<Lesson> learn(const RecordList& input, const Output& first, const Output&
                      Comparison requested) {
   Lesson lesson;
   for (const auto& [topic, records] : first) {
-    Result<TopicLesson> learned = learn_topic(input, records, second.at(topic), requested);
-    const std::string opening = "two fault-free runs differ on topic " + topic + " ";
+    const bool is_observed = topic == observed_topic;
+    // Lines have no keys, and so neither an order nor last values.
+    const Comparison wanted =
+        is_observed && requested != Comparison::at_least_once ? Comparison::any_order : requested;
+    Result<TopicLesson> learned = learn_topic(input, records, second.at(topic), wanted);
+    const std::string opening =
+        "two fault-free runs differ " +
+        (is_observed ? "in what --observe prints " : "on topic " + topic + " ");
     if (!learned) return invalid_argument(opening + learned.error().text);
     if (!learned->difference.empty()) lesson.notes.push_back(opening + learned->difference);
     lesson.expectation.comparisons[topic] = learned->comparison;
     lesson.expectation.output[topic] = std::move(learned->expected);
   }
   return lesson;
+}
+
+void expect_copies(const RecordList& input, const std::vector<std::string>& topics,
+                   Expectation& expectation) {
+  std::map<TopicPartition, RecordList> partitions;
+  for (const TopicRecord& record : input) partitions[record.partition].push_back(record);
+  for (const std::string& topic : topics) {
+    expectation.comparisons[topic] = Comparison::copy;
+    expectation.output[topic].clear();
+    // Input partitions stay apart, because a key has no order across them.
+    std::int32_t index = 0;
+    for (const auto& [source, records] : partitions) {
+      for (const TopicRecord& record : records)
+        expectation.output[topic].emplace_back(record).partition = {topic, index};
+      ++index;
+    }
+  }
+}
+
+Findings skipped_input(const RecordList& first_wave, const Profile& profile) {
+  Findings findings;
+  std::map<TopicPartition, std::int64_t> offsets;
+  for (TopicRecord record : first_wave) {
+    record.offset = offsets[record.partition]++;
+    const auto first = profile.first_fetched_offsets.find(record.partition);
+    if (first != profile.first_fetched_offsets.end() && record.offset < first->second)
+      findings.push_back({Harm::lost, std::move(record), "never fetched"});
+  }
+  return findings;
 }
 
 }  // namespace fencepost::check

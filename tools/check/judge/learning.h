@@ -3,6 +3,7 @@
 #pragma once
 
 #include "tools/check/judge/comparison.h"
+#include "tools/check/profile.h"
 
 namespace fencepost::check {
 
@@ -15,5 +16,12 @@ struct Lesson {
 // The error says how the runs differ when no comparison fits both.
 Result<Lesson> learn(const RecordList& input, const Output& first, const Output& second,
                      Comparison requested);
+
+// For --compare copy: every output topic must have the records of the input.
+void expect_copies(const RecordList& input, const std::vector<std::string>& topics,
+                   Expectation& expectation);
+
+// The records that a program never fetched, because it started at the end of the log.
+Findings skipped_input(const RecordList& first_wave, const Profile& profile);
 
 }  // namespace fencepost::check

@@ -6,7 +6,8 @@
 
 namespace fencepost::check {
 
-// Writes input.jsonl and output.jsonl to the folder of the run. Error: io.
+// Writes input.jsonl, output.jsonl and, with --observe, observed.txt to the folder of the run.
+// Error: io.
 Result<void> save_records(const RunSetup& setup, const Output& output);
 
 // Errors: invalid_argument if the shell cannot run the command; stalled if it does not end; io.

@@ -17,6 +17,12 @@ enum class Action {
   aborted_input,
   open_input_abort,
   open_input_commit,
+  interleaved_input,
+  gzip_input,
+  snappy_input,
+  lz4_input,
+  zstd_input,
+  split_fetch,
   burst,
   cold,
   restart,
@@ -27,6 +33,8 @@ enum class Action {
   expire_transaction,
   move_coordinator,
   move_leader,
+  restart_broker,
+  stop_broker,
   join,
   leave,
   freeze,
@@ -71,9 +79,14 @@ constexpr bool opens_trial(Action action) {
 constexpr bool needs_second_instance(Action action) {
   return action == Action::join || action == Action::leave || action == Action::freeze;
 }
+constexpr bool compresses_input(Action action) {
+  return action >= Action::gzip_input && action <= Action::zstd_input;
+}
 bool has_action(const Faults& faults, Action action);
 inline bool writes_aborted_input(const Faults& faults) {
-  return has_action(faults, Action::aborted_input) || has_action(faults, Action::open_input_abort);
+  return has_action(faults, Action::aborted_input) ||
+         has_action(faults, Action::open_input_abort) ||
+         has_action(faults, Action::interleaved_input);
 }
 
 // Whether the request reads, writes or commits records.

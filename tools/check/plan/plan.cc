@@ -37,18 +37,45 @@ class Planner {
     for (const auto& [api, version] : profile_.api_versions)
       for (const Phase phase : {Phase::before, Phase::after}) add_at({phase, api});
     for (const InjectableError& it : injectable_errors()) add_error(it);
+    if (options_.is_source())
+      for (const char* name :
+           {"kill:before:Produce@2", "kill:after:Produce@2", "freeze:after:Produce@2"})
+        add_named(name);
     if (profile_.written_topics.size() > 1)
       for (const std::string& topic : profile_.written_topics)
         for (const char* fault :
              {"kill:after", "freeze:before", "error=TOPIC_AUTHORIZATION_FAILED:before"})
           add_named(fault + (":Produce/" + topic));
-    for (const char* name :
-         {"kill", "freeze", "open-input-commit", "burst", "burst+join:after:Produce",
-          "burst+error=TOPIC_AUTHORIZATION_FAILED:before:Produce@2",
-          "burst+disconnect:before:Produce", "cold+error=TOPIC_AUTHORIZATION_FAILED:before:Produce",
-          "cold+kill:after:Produce", "cold+freeze:before:EndTxn",
-          "cold+expire-session:after:Produce", "kill:after:Produce+kill:after:EndTxn",
-          "late-duplicate:before:EndTxn", "late-duplicate:before:EndTxn+kill"})
+    for (const char* name : {"kill",
+                             "freeze",
+                             "open-input-commit",
+                             "interleaved-input",
+                             "gzip-input",
+                             "snappy-input",
+                             "lz4-input",
+                             "zstd-input",
+                             "split-fetch",
+                             "burst+move-leader:before:Produce@2",
+                             "burst+move-leader:after:Produce",
+                             "burst+error=MESSAGE_TOO_LARGE:before:Produce@2",
+                             "restart-broker:after:Produce",
+                             "restart-broker:after:EndTxn",
+                             "stop-broker:before:Fetch",
+                             "stop-broker:after:Produce",
+                             "stop-broker:before:TxnOffsetCommit",
+                             "stop-broker:before:OffsetCommit",
+                             "stop-broker:before:AddPartitionsToTxn",
+                             "burst",
+                             "burst+join:after:Produce",
+                             "burst+error=TOPIC_AUTHORIZATION_FAILED:before:Produce@2",
+                             "burst+disconnect:before:Produce",
+                             "cold+error=TOPIC_AUTHORIZATION_FAILED:before:Produce",
+                             "cold+kill:after:Produce",
+                             "cold+freeze:before:EndTxn",
+                             "cold+expire-session:after:Produce",
+                             "kill:after:Produce+kill:after:EndTxn",
+                             "late-duplicate:before:EndTxn",
+                             "late-duplicate:before:EndTxn+kill"})
       add_named(name);
     // The longest trials start early, so that the check does not end by waiting for them.
     std::stable_partition(trials_.begin() + quick_count, trials_.end(),
@@ -65,6 +92,7 @@ class Planner {
              "restart:after:Fetch",
              "kill:before:Produce",
              "kill:after:Produce",
+             "kill:after:Fetch",
              "kill:before:EndTxn",
              "kill:after:EndTxn",
              "kill:before:OffsetCommit",
@@ -78,11 +106,13 @@ class Planner {
              "expire-transaction:before:EndTxn",
              "move-coordinator:before:EndTxn",
              "move-leader:before:Produce",
+             "stop-broker:before:EndTxn",
              "join:after:AddPartitionsToTxn",
              "join:after:Produce",
              "freeze:before:Produce",
              "freeze:before:TxnOffsetCommit",
              "freeze:before:EndTxn",
+             "cold+freeze:after:Fetch",
              "timeout:after:EndTxn",
              "burst+slow:after:Produce",
              "burst+restart:after:Produce",
@@ -127,11 +157,16 @@ class Planner {
     if (!profile_.sends(it.api) || profile_.api_versions.at(it.api) < it.api_version_min) return;
     if (it.error == protocol::ErrorCode::transaction_abortable && !profile_.sends(ApiKey::end_txn))
       return;
+    const bool is_about_sequence = it.error == protocol::ErrorCode::out_of_order_sequence_number ||
+                                   it.error == protocol::ErrorCode::unknown_producer_id;
+    if (is_about_sequence && !profile_.sends(ApiKey::init_producer_id)) return;
     const Fault fault{Action::error, Point{it.phase, it.api}, it.error};
     add(strikes_at_startup(fault) ? Faults{{Action::restart}, fault} : Faults{fault});
   }
 
   [[nodiscard]] bool applies(const Fault& fault) const {
+    // A source does its work right after it starts, so only a request can time a fault.
+    if (options_.is_source() && !fault.point) return false;
     if (fault.point && !profile_.sends(fault.point->api)) return false;
     if (needs_second_instance(fault.action) && options_.is_single_instance) return false;
     if (fault.action == Action::expire_transaction) return profile_.sends(ApiKey::end_txn);

@@ -13,10 +13,10 @@ namespace {
 using nlohmann::ordered_json;
 
 ordered_json finding_json(const Finding& finding) {
-  constexpr std::array kinds{"aborted",   "lost",        "duplicated", "unexpected",
-                             "reordered", "wrong_value", "rejected"};
+  constexpr std::array kinds{"aborted",     "lost",     "duplicated", "unexpected", "reordered",
+                             "wrong_value", "rejected", "hang",       "crash_loop"};
   ordered_json object{{"kind", kinds.at(static_cast<std::size_t>(finding.harm))}};
-  if (finding.harm != Harm::rejected) object["record"] = record_json(finding.record);
+  if (concerns_record(finding.harm)) object["record"] = record_json(finding.record);
   if (!finding.detail.empty()) object["detail"] = finding.detail;
   return object;
 }
@@ -27,12 +27,16 @@ ordered_json trial_json(const TrialResult& trial) {
   if (trial.status == Status::not_run) return object;
   object["duration_ms"] = to_milliseconds(trial.duration);
   object["logs"] = trial.folder.string();
+  object["injected"] = name_of(trial.injected);
   if (trial.replay.empty()) return object;
   object["summary"] = trial_summary(trial);
   object["replay"] = trial.replay;
+  if (trial.last_refused) object["last_refused"] = entry_text(*trial.last_refused);
+  if (!trial.log_lines.empty()) object["log_lines"] = trial.log_lines;
   if (trial.findings.empty()) return object;
   const Diagnosis& cause = trial.diagnosis;
-  object["cause"] = {{"id", cause.id}, {"text", cause.text}, {"lab", cause.lab}};
+  object["cause"] = {
+      {"id", cause.id}, {"text", cause.text}, {"lab", cause.lab}, {"is_shown", cause.is_shown}};
   for (const Finding& finding : trial.findings) object["findings"].push_back(finding_json(finding));
   object["requests"] = ordered_json::array();
   for (const SharedEntry& entry : cause.evidence)
@@ -48,6 +52,7 @@ std::string json_report(const CheckResult& result, const Options& options) {
   ordered_json object{{"verdict", name_of(result.verdict)},
                       {"summary", verdict_line(result)},
                       {"notes", result.notes},
+                      {"warnings", result.warnings},
                       {"seed", options.seed},
                       {"duration_ms", to_milliseconds(result.duration)},
                       {"logs", options.logs.string()},

@@ -65,6 +65,11 @@ HarmWords harm_words(Harm harm) {
       return {"Out of order", "key", "out of order"};
     case Harm::wrong_value:
       return {"Wrong value", "key", "with a wrong last value"};
+    case Harm::hang:
+      return {"Hang", "", "the program hangs after the fault, in both attempts"};
+    case Harm::crash_loop:
+      return {"Crash loop", "",
+              "the program crashes again and again after the fault, in both attempts"};
     case Harm::rejected:
       break;
   }
@@ -74,10 +79,10 @@ HarmWords harm_words(Harm harm) {
 std::map<Harm, std::vector<std::string>> finding_lines(const Findings& findings) {
   std::map<Harm, std::vector<std::string>> lines;
   for (const auto& [harm, record, detail] : findings)
-    lines[harm].push_back(harm == Harm::rejected
+    lines[harm].push_back(!concerns_record(harm)
                               ? detail
-                              : fmt::format("{} {} {}{}{}", payload_text(record.payload),
-                                            harm == Harm::lost ? "is missing from" : "at",
+                              : fmt::format("{} {} {}{}{}", record_text(record),
+                                            record.offset < 0 ? "is missing from" : "at",
                                             place_text(record), detail.empty() ? "" : ", ",
                                             detail));
   return lines;
@@ -91,6 +96,8 @@ std::string_view comparison_text(Comparison comparison) {
       return "the last value per key";
     case Comparison::at_least_once:
       return "each at least once";
+    case Comparison::copy:
+      return "a copy of the input, in order per key";
     case Comparison::automatic:
     case Comparison::exact:
       break;
@@ -117,7 +124,9 @@ std::string tried_text(const CheckResult& result) {
   std::map<Action, int> counts;
   std::set<std::string_view> requests;
   for (const TrialResult& trial : result.trials) {
-    if (trial.faults.empty() || trial.status >= Status::not_reached) continue;
+    if (trial.faults.empty() || trial.injected != trial.faults ||
+        trial.status >= Status::not_reached)
+      continue;
     const Fault& last = trial.faults.back();
     ++counts[last.action];
     if (last.point) requests.insert(to_string(last.point->api));
@@ -142,19 +151,29 @@ std::string trial_summary(const TrialResult& trial) {
   std::vector<std::string> parts;
   for (const auto& [harm, lines] : finding_lines(trial.findings)) {
     const HarmWords words = harm_words(harm);
-    parts.push_back(fmt::format("{} {}", counted(lines.size(), words.noun), words.predicate));
+    parts.push_back(words.noun.empty()
+                        ? std::string(words.predicate)
+                        : fmt::format("{} {}", counted(lines.size(), words.noun), words.predicate));
   }
   return parts.empty() ? escape_controls(trial.reason) : join(parts, ", ");
 }
 
 std::string trial_details(const TrialResult& trial) {
-  std::string text = labelled("Fault", wrapped(describe(trial.faults)));
+  std::string text = labelled("Fault", wrapped(describe(trial.injected)));
+  Faults missed = trial.faults;
+  for (const Fault& it : trial.injected) missed.erase(std::ranges::find(missed, it));
+  if (!missed.empty()) text += labelled("Not injected", {name_of(missed)});
   for (const auto& [harm, lines] : finding_lines(trial.findings))
-    text += labelled(harm_words(harm).label, at_most(shown_findings, lines));
+    text += labelled(harm_words(harm).label,
+                     harm >= Harm::hang ? wrapped(lines.front()) : at_most(shown_findings, lines));
   std::vector<std::string> requests;
   requests.reserve(trial.diagnosis.evidence.size());
   for (const SharedEntry& entry : trial.diagnosis.evidence) requests.push_back(entry_line(*entry));
-  text += labelled("Requests", requests) + labelled("Likely cause", wrapped(trial.diagnosis.text));
+  text += labelled("Requests", requests) +
+          labelled(trial.diagnosis.is_shown ? "Likely cause" : "What to check",
+                   wrapped(trial.diagnosis.text));
+  if (trial.last_refused) text += labelled("Last refused", {entry_line(*trial.last_refused)});
+  text += labelled("Program log", trial.log_lines);
   return text + follow_up_text(trial);
 }
 
@@ -171,12 +190,14 @@ std::string coverage_text(const CheckResult& result) {
   std::vector<std::string> compared;
   const auto& [output, comparisons] = result.expectation;
   for (const auto& [topic, records] : output)
-    compared.push_back(
-        fmt::format("{} ({} from {} of input): {}", topic, counted(records.size(), "record"),
-                    result.input_count,
-                    comparisons.empty() ? "by --verify" : comparison_text(comparisons.at(topic))));
+    compared.push_back(fmt::format(
+        "{} ({}{}): {}", topic == observed_topic ? "--observe" : topic,
+        counted(records.size(), topic == observed_topic ? "line" : "record"),
+        result.input_count == 0 ? "" : fmt::format(" from {} of input", result.input_count),
+        comparisons.empty() ? "by --verify" : comparison_text(comparisons.at(topic))));
   std::string text = labelled("Compared", compared);
   for (const std::string& note : result.notes) text += labelled("Note", wrapped(note));
+  for (const std::string& warning : result.warnings) text += labelled("Warning", wrapped(warning));
   if (result.verdict == Status::violation) return text;
   std::vector<std::string> missed = trial_names(result, Status::not_reached);
   if (result.verdict == Status::passed) {

@@ -58,20 +58,45 @@ void ClusterOperator::write(const Wave& wave, WaveMode mode) {
   std::map<std::size_t, std::set<TopicPartition>> rows;
   std::map<TopicPartition, std::size_t> counts;
   for (const TopicRecord& it : wave.aborted) rows[counts[it.partition]++].insert(it.partition);
-  if (mode != WaveMode::with_aborted)
+  if (mode == WaveMode::interleaved) write_overlapping_aborts(wave.aborted);
+  if (mode == WaveMode::plain || mode == WaveMode::in_transaction)
     for (const auto& [index, partitions] : rows) {
       begin_transaction(partitions);
       end_transaction(false);
     }
   begin_transaction(rows[0]);
   if (mode == WaveMode::with_aborted) produce(wave.aborted, true);
-  produce(wave.records, mode == WaveMode::in_transaction);
+  produce(wave.records, mode == WaveMode::in_transaction || mode == WaveMode::interleaved);
   if (mode == WaveMode::plain) end_transaction(false);
+}
+
+// Takes as many offsets as there are records: in each partition, two markers replace the first two.
+void ClusterOperator::write_overlapping_aborts(const RecordList& records) {
+  ClusterOperator other(gateway_, transaction_timeout_);
+  other.transactional_id_ += "-other";
+  const std::array producers{this, &other};
+  std::array<std::set<TopicPartition>, 2> partitions;
+  std::array<RecordList, 2> shares;
+  std::map<TopicPartition, std::size_t> counts;
+  for (const TopicRecord& it : records) {
+    const std::size_t index = counts[it.partition]++;
+    if (index < 2)
+      partitions.at(index).insert(it.partition);
+    else
+      shares.at(index % 2).push_back(it);
+  }
+  const std::size_t count = partitions[1].empty() ? 1 : 2;
+  for (std::size_t index = 0; index < count; ++index) {
+    producers.at(index)->begin_transaction(partitions.at(index));
+    producers.at(index)->produce(shares.at(index), true);
+  }
+  for (std::size_t index = 0; index < count; ++index) producers.at(index)->end_transaction(false);
+  if (failure_.empty()) failure_ = other.failure_;
 }
 
 int ClusterOperator::transaction_coordinator() {
   protocol::FindCoordinatorRequest request;
-  request.key = own_id;
+  request.key = transactional_id_;
   request.key_type = 1;
   return send(1, request, 2).node_id;
 }
@@ -79,7 +104,7 @@ int ClusterOperator::transaction_coordinator() {
 void ClusterOperator::begin_transaction(const std::set<TopicPartition>& partitions) {
   if (producer_id_ == protocol::no_producer_id) {
     protocol::InitProducerIdRequest request;
-    request.transactional_id = own_id;
+    request.transactional_id = transactional_id_;
     request.transaction_timeout_ms =
         static_cast<std::int32_t>(to_milliseconds(transaction_timeout_));
     const auto response = send(transaction_coordinator(), request, 1);
@@ -87,7 +112,7 @@ void ClusterOperator::begin_transaction(const std::set<TopicPartition>& partitio
     producer_epoch_ = response.producer_epoch;
   }
   protocol::AddPartitionsToTxnRequest request;
-  request.v3_and_below_transactional_id = own_id;
+  request.v3_and_below_transactional_id = transactional_id_;
   request.v3_and_below_producer_id = producer_id_;
   request.v3_and_below_producer_epoch = producer_epoch_;
   auto& topics = request.v3_and_below_topics;
@@ -100,7 +125,7 @@ void ClusterOperator::begin_transaction(const std::set<TopicPartition>& partitio
 
 void ClusterOperator::end_transaction(bool is_commit) {
   protocol::EndTxnRequest request;
-  request.transactional_id = own_id;
+  request.transactional_id = transactional_id_;
   request.producer_id = producer_id_;
   request.producer_epoch = producer_epoch_;
   request.committed = is_commit;
@@ -133,13 +158,14 @@ void ClusterOperator::produce_batch(const TopicPartition& partition,
   request.timeout_ms = 30000;
   protocol::RecordBatchOptions batch;
   if (is_transactional) {
-    request.transactional_id = own_id;
+    request.transactional_id = transactional_id_;
     batch = {.producer_id = producer_id_,
              .producer_epoch = producer_epoch_,
              .base_sequence = sequences_[partition],
              .is_transactional = true};
     sequences_[partition] += static_cast<std::int32_t>(records.size());
   }
+  batch.compression = compression_;
   auto& topic = request.topic_data.emplace_back();
   topic.name = partition.topic;
   topic.partition_data.push_back(
@@ -147,15 +173,47 @@ void ClusterOperator::produce_batch(const TopicPartition& partition,
   send(leader_of(gateway_.cluster(), partition), request, 8);
 }
 
-void ClusterOperator::remove_member(const std::string& group_id, const std::string& member_id) {
+bool ClusterOperator::remove_member(const std::string& group_id, const std::string& member_id) {
   minibroker::Cluster& cluster = gateway_.cluster();
-  if (cluster.expire_member(group_id, member_id, gateway_.now())) return;
+  if (cluster.expire_member(group_id, member_id, gateway_.now())) return true;
   protocol::LeaveGroupRequest request;
   request.group_id = group_id;
   request.member_id = member_id;
   const int index = cluster.coordinator_partition(protocol::CoordinatorType::group, group_id);
-  gateway_.call(leader_of(cluster, {minibroker::consumer_offsets_topic, index}),
-                protocol::encode_request(request, 2, 0, own_id).flatten());
+  const auto frame = gateway_.call(leader_of(cluster, {minibroker::consumer_offsets_topic, index}),
+                                   protocol::encode_request(request, 2, 0, own_id).flatten());
+  return frame &&
+         !is_retriable(
+             protocol::decode_response<protocol::LeaveGroupResponse>(*frame, 2).value().error_code);
+}
+
+bool ClusterOperator::crash_broker(int broker, int in_sync_replicas_min) {
+  minibroker::Cluster& cluster = gateway_.cluster();
+  for (const minibroker::BrokerState& it : cluster.brokers())
+    if (it.state != minibroker::NodeState::up) return false;
+  for (const minibroker::PartitionState& it : cluster.partitions(0))
+    if (std::ssize(it.in_sync_replicas) - std::ranges::count(it.in_sync_replicas, broker) <
+        in_sync_replicas_min)
+      return false;
+  has_crashed_broker_ = true;
+  return cluster.crash(broker, minibroker::sim::Unsynced::kept, gateway_.now());
+}
+
+bool ClusterOperator::has_failed_over(int broker) const {
+  return std::ranges::none_of(gateway_.cluster().partitions(0), [&](const auto& it) {
+    return std::ranges::count(it.in_sync_replicas, broker) > 0;
+  });
+}
+
+bool ClusterOperator::restore_leaders(int broker) {
+  const std::vector<minibroker::PartitionState> partitions = gateway_.cluster().partitions(0);
+  for (const minibroker::PartitionState& it : partitions)
+    if (it.in_sync_replicas.size() < it.replicas.size()) return false;
+  for (const minibroker::PartitionState& it : partitions)
+    if (it.replicas.front() == broker)
+      gateway_.cluster().elect(it.topic, it.index, minibroker::Election::clean, broker,
+                               gateway_.now());
+  return true;
 }
 
 bool ClusterOperator::move_leaders(const std::function<bool(const std::string&)>& is_chosen) {

@@ -10,8 +10,9 @@ namespace fencepost::check {
 
 enum class WaveMode {
   plain,
-  with_aborted,   // the wave's aborted records come first, in a transaction that stays open
-  in_transaction  // the wave's own records are in a transaction that stays open
+  with_aborted,    // the wave's aborted records come first, in a transaction that stays open
+  in_transaction,  // the wave's own records are in a transaction that stays open
+  interleaved      // the same, after overlapping aborted transactions of that producer and another
 };
 
 class ClusterOperator {
@@ -22,11 +23,20 @@ class ClusterOperator {
   // Records get the same offsets in every mode.
   void write(const Wave& wave, WaveMode mode);
   void end_transaction(bool is_commit);
+  void set_compression(protocol::CompressionType compression) { compression_ = compression; }
 
   // Has the effect of a session timeout, also on a member that is in the middle of joining.
-  void remove_member(const std::string& group_id, const std::string& member_id);
+  // False if the group has no coordinator at the moment.
+  bool remove_member(const std::string& group_id, const std::string& member_id);
   // Clean elections. False if no leader has changed.
   bool move_leaders(const std::function<bool(const std::string& topic)>& is_chosen);
+  // False if another broker is down, or if a partition could not do without this one.
+  bool crash_broker(int broker, int in_sync_replicas_min);
+  [[nodiscard]] bool has_crashed_broker() const { return has_crashed_broker_; }
+  // Whether the broker leads no partition, and is in no set of in-sync replicas.
+  [[nodiscard]] bool has_failed_over(int broker) const;
+  // Elects the broker where it is the preferred leader. False if it is not in sync everywhere yet.
+  bool restore_leaders(int broker);
 
   // Why the cluster refused input; empty if it has not.
   [[nodiscard]] const std::string& failure() const { return failure_; }
@@ -34,6 +44,7 @@ class ClusterOperator {
  private:
   template <class Request>
   typename Request::Response send(int broker, const Request& request, int version);
+  void write_overlapping_aborts(const RecordList& records);
   int transaction_coordinator();
   void begin_transaction(const std::set<TopicPartition>& partitions);
   void produce(const RecordList& records, bool is_transactional);
@@ -42,10 +53,13 @@ class ClusterOperator {
 
   Gateway& gateway_;
   Duration transaction_timeout_;
+  std::string transactional_id_ = "fencepost-check";
+  protocol::CompressionType compression_ = protocol::CompressionType::none;
   std::int64_t producer_id_ = protocol::no_producer_id;
   std::int16_t producer_epoch_ = protocol::no_producer_epoch;
   std::map<TopicPartition, std::int32_t> sequences_;
   std::string failure_;
+  bool has_crashed_broker_ = false;
 };
 
 }  // namespace fencepost::check

@@ -3,6 +3,7 @@
 #include <deque>
 
 #include "minibroker/handlers/error_answers.h"
+#include "tools/check/run/message_edits.h"
 
 namespace fencepost::check {
 
@@ -31,15 +32,20 @@ struct Gateway::Link {
   Stage stage = Stage::idle;
   SharedEntry current = {};
   SharedBytes response = {};
+  std::optional<protocol::ErrorCode> batch_error = {};  // for the batch that the broker never saw
 
   [[nodiscard]] std::uint64_t number() const { return static_cast<std::uint64_t>(id); }
 };
 
 Gateway::Gateway(minibroker::ClusterSettings settings, Hooks hooks)
-    : cluster_(starting_at(std::move(settings), clock_.now())), hooks_(std::move(hooks)) {
+    : uses_sasl_(!settings.sasl.users.empty()),
+      cluster_(starting_at(std::move(settings), clock_.now())),
+      hooks_(std::move(hooks)) {
   names_.topic = cluster_.names(1).topic;
-  for (const Slot slot : {Slot::a, Slot::b})
+  for (const Slot slot : {Slot::a, Slot::b}) {
+    listen(slot, std::nullopt);
     for (const int broker : cluster_.broker_ids()) listen(slot, broker);
+  }
 }
 
 std::string Gateway::bootstrap(Slot slot) const {
@@ -50,6 +56,7 @@ void Gateway::assign(Slot slot, std::string process) {
   for (const auto& [id, link] : links_)
     if (link->slot == slot) close(*link);
   processes_[slot].clear();
+  connected_.erase(slot);
   context_.poll();  // refuses what the previous process left in the accept queue
   processes_[slot] = std::move(process);
 }
@@ -86,6 +93,24 @@ bool Gateway::respond_with_error(const SharedEntry& entry, protocol::ErrorCode e
   return true;
 }
 
+bool Gateway::refuse_batch(const SharedEntry& entry, protocol::ErrorCode error) {
+  const auto found =
+      std::ranges::find(links_, entry, [](const auto& it) { return it.second->current; });
+  const std::optional<SharedBytes> rest = without_first_batch(*entry);
+  if (found == links_.end() || !rest) return respond_with_error(entry, error);
+  Link& link = *found->second;
+  link.batch_error = error;
+  link.stage = Link::Stage::in_cluster;
+  cluster_.receive(link.id, *rest, now());
+  return true;
+}
+
+bool Gateway::has_pipeline(const SharedEntry& entry) const {
+  return std::ranges::any_of(links_, [&](const auto& it) {
+    return it.second->current == entry && !it.second->queued.empty();
+  });
+}
+
 std::optional<SharedBytes> Gateway::call(int broker, SharedBytes request) {
   const minibroker::ConnectionId id = cluster_.connect(broker, loopback_host);
   cluster_.receive(id, std::move(request), now());
@@ -97,20 +122,32 @@ std::optional<SharedBytes> Gateway::call(int broker, SharedBytes request) {
   return output.frame.flatten();
 }
 
-void Gateway::listen(Slot slot, int broker) {
-  const Result<client::Address> address =
-      proxy_.listen({[this, slot, broker] { return admit(slot, broker); },
-                     [this](tools::Packet packet) { receive(std::move(packet)); },
-                     [](std::error_code error) { throw std::system_error(error, "accept"); }});
+int Gateway::running_broker() const {
+  for (const minibroker::BrokerState& it : cluster_.brokers())
+    if (it.state == minibroker::NodeState::up) return it.id;
+  return 1;
+}
+
+// The listener without a broker is the bootstrap address. Like a load balancer, it outlives any
+// one broker.
+void Gateway::listen(Slot slot, std::optional<int> broker) {
+  const Result<client::Address> address = proxy_.listen(
+      {[this, slot, broker] { return admit(slot, broker.value_or(running_broker())); },
+       [this](tools::Packet packet) { receive(std::move(packet)); },
+       [](std::error_code error) { throw std::system_error(error, "accept"); }});
   if (!address) throw std::system_error(make_error_code(std::errc::io_error), address.error().text);
-  cluster_.set_advertised(broker, address->host, address->port, listener_name(slot));
-  bootstraps_.try_emplace(slot, address->host + ":" + std::to_string(address->port));
+  if (broker)
+    cluster_.set_advertised(*broker, address->host, address->port, listener_name(slot));
+  else
+    bootstraps_[slot] = address->host + ":" + std::to_string(address->port);
 }
 
 std::optional<std::uint64_t> Gateway::admit(Slot slot, int broker) {
   if (processes_[slot].empty()) return std::nullopt;
-  const minibroker::ConnectionId id =
-      cluster_.connect(broker, minibroker::security::Origin{.listener = listener_name(slot)});
+  connected_.insert(slot);
+  minibroker::security::Origin origin{.listener = listener_name(slot)};
+  if (uses_sasl_) origin.protocol = minibroker::security::Protocol::sasl_plaintext;
+  const minibroker::ConnectionId id = cluster_.connect(broker, std::move(origin));
   return (links_[id] = std::make_shared<Link>(Link{slot, broker, id}))->number();
 }
 
@@ -170,6 +207,13 @@ bool Gateway::advance(const SharedLink& link) {
 void Gateway::take_response(Link& link, const Frame& response) {
   link.stage = Link::Stage::after;
   link.response = response.flatten();
+  if (const auto error = std::exchange(link.batch_error, std::nullopt))
+    link.response = with_first_batch_refused(*link.current, link.response, *error);
+  if (splits_fetches_ && link.current->is(protocol::ApiKey::fetch))
+    if (const auto split = with_split_batches(*link.current, link.response)) {
+      link.response = *split;
+      has_split_fetch_ = true;
+    }
   link.current->response = summarize_response(link.current->request, link.response, names_);
   hooks_.on_outcome(link.current);
 }

@@ -5,6 +5,7 @@
 #include <asio/io_context.hpp>
 #include <functional>
 #include <map>
+#include <set>
 
 #include "minibroker/cluster.h"
 #include "minibroker/server/wall_clock.h"
@@ -34,6 +35,8 @@ class Gateway {
   // Closes the slot's connections and attributes new ones to `process`. Empty refuses them.
   void assign(Slot slot, std::string process);
   [[nodiscard]] bool has_connections(Slot slot) const;
+  // Whether the slot's process has ever connected.
+  [[nodiscard]] bool has_had_connection(Slot slot) const { return connected_.contains(slot); }
 
   // Handles what is ready, after waiting at most that long for something to happen.
   void step(Duration wait);
@@ -41,6 +44,14 @@ class Gateway {
   // For a held request.
   void disconnect(const SharedEntry& entry);
   bool respond_with_error(const SharedEntry& entry, protocol::ErrorCode error);
+  // Refuses one batch of a Produce request, and lets the broker handle the others.
+  bool refuse_batch(const SharedEntry& entry, protocol::ErrorCode error);
+  // Whether the client has sent further requests on the same connection.
+  [[nodiscard]] bool has_pipeline(const SharedEntry& entry) const;
+
+  // From now on, Fetch responses end in the middle of a batch where they can.
+  void split_fetches() { splits_fetches_ = true; }
+  [[nodiscard]] bool has_split_fetch() const { return has_split_fetch_; }
 
   // Sends a request of the check itself. Nothing if the broker closes the connection.
   std::optional<SharedBytes> call(int broker, SharedBytes request);
@@ -49,7 +60,8 @@ class Gateway {
   struct Link;
   using SharedLink = std::shared_ptr<Link>;
 
-  void listen(Slot slot, int broker);
+  void listen(Slot slot, std::optional<int> broker);
+  [[nodiscard]] int running_broker() const;
   std::optional<std::uint64_t> admit(Slot slot, int broker);
   void receive(tools::Packet packet);
   void close(Link& link);
@@ -59,14 +71,18 @@ class Gateway {
 
   asio::io_context context_{1};
   minibroker::server::WallClock clock_;
+  bool uses_sasl_;
   minibroker::Cluster cluster_;
   minibroker::NamesByNumber names_;
   Hooks hooks_;
   tools::Proxy proxy_{context_.get_executor()};
   std::map<Slot, std::string> bootstraps_;
   std::map<Slot, std::string> processes_;
+  std::set<Slot> connected_;
   std::map<minibroker::ConnectionId, SharedLink> links_;
   std::map<minibroker::ConnectionId, minibroker::Output> own_responses_;
+  bool splits_fetches_ = false;
+  bool has_split_fetch_ = false;
 };
 
 }  // namespace fencepost::check

@@ -18,6 +18,7 @@ constexpr Duration stall_max = 33s;
 // Retries are stalled too, so that the timeout also reaches the application.
 constexpr Duration stall_min = 11s;
 constexpr Duration rebalance_wait = 12s;
+constexpr Duration lock_wait = 8s;
 
 bool is_coordinator_topic(const std::string& topic) {
   return topic == minibroker::consumer_offsets_topic ||
@@ -37,16 +38,16 @@ class Injector {
   Injector(const Injector&) = delete;
   Injector& operator=(const Injector&) = delete;
 
-  bool run() {
+  Injection run() {
     if (fault_.action == Action::join || fault_.action == Action::leave) prepare_rebalance();
-    const bool is_injected = (!fault_.point || reach_point()) && act();
+    const Injection injection = !fault_.point || reach_point() ? strike() : Injection::none;
     bed_.set_hold({});
     if (needs_second_instance(fault_.action)) {
       bed_.feed_spare_wave();
       bed_.settle();
       stop_second_instance();
     }
-    return is_injected;
+    return injection;
   }
 
  private:
@@ -112,16 +113,44 @@ class Injector {
                       [this] { return held_->is_closed || bed_.ledger().are_offsets_complete(); });
   }
 
-  bool act() {
+  Injection strike() {
+    // A program that exits when it has caught up may be between two starts.
+    if (!held_ && !opens_trial(fault_.action) &&
+        !bed_.wait_until([this] { return !supervisor_.process(Slot::a).empty(); }))
+      return Injection::none;
     if (fault_.action == Action::kill) let_offsets_overtake();
+    if (fault_.action == Action::move_leader && point_.api == ApiKey::produce && held_)
+      bed_.wait_at_most(200ms, [this] { return bed_.gateway().has_pipeline(held_); });
     bed_.note(EntryKind::fault, opens_trial(fault_.action) ? "" : supervisor_.process(Slot::a),
               describe({fault_}));
+    const SharedEntry announcement = bed_.history().back();
+    if (act()) return Injection::complete;
+    if (needs_second_instance(fault_.action) || fault_.action == Action::late_duplicate)
+      return Injection::partial;
+    announcement->kind = EntryKind::lifecycle;
+    announcement->note = "not possible: " + announcement->note;
+    return Injection::none;
+  }
+
+  bool act() {
+    using protocol::CompressionType;
     switch (fault_.action) {
       case Action::aborted_input:
       case Action::open_input_abort:
       case Action::open_input_commit:
+      case Action::interleaved_input:
         write_input_transaction();
         break;
+      case Action::gzip_input:
+        return compress_input(CompressionType::gzip);
+      case Action::snappy_input:
+        return compress_input(CompressionType::snappy);
+      case Action::lz4_input:
+        return compress_input(CompressionType::lz4);
+      case Action::zstd_input:
+        return compress_input(CompressionType::zstd);
+      case Action::split_fetch:
+        return split_fetches();
       case Action::burst:  // it is the next wave of this trial's input
       case Action::cold:   // the trial has no warm-up
         break;
@@ -133,7 +162,9 @@ class Injector {
         supervisor_.kill(Slot::a);
         break;
       case Action::error:
-        return bed_.gateway().respond_with_error(held_, fault_.error);
+        return fault_.error == protocol::ErrorCode::message_too_large
+                   ? bed_.gateway().refuse_batch(held_, fault_.error)
+                   : bed_.gateway().respond_with_error(held_, fault_.error);
       case Action::disconnect:
         bed_.gateway().disconnect(held_);
         break;
@@ -148,6 +179,9 @@ class Injector {
         return bed_.cluster_operator().move_leaders(is_coordinator_topic);
       case Action::move_leader:
         return move_leaders();
+      case Action::restart_broker:
+      case Action::stop_broker:
+        return crash_broker();
       case Action::join:
       case Action::leave:
         return rebalance();
@@ -166,10 +200,48 @@ class Injector {
   }
 
   void write_input_transaction() {
+    if (fault_.action == Action::interleaved_input) {
+      bed_.feed(WaveMode::interleaved);
+      return bed_.end_input_transaction(true);
+    }
     const bool is_commit = fault_.action == Action::open_input_commit;
     bed_.feed(is_commit ? WaveMode::in_transaction : WaveMode::with_aborted);
     if (fault_.action != Action::aborted_input) bed_.wait_at_most(1s + bed_.latency());
     bed_.end_input_transaction(is_commit);
+  }
+
+  bool compress_input(protocol::CompressionType compression) {
+    bed_.cluster_operator().set_compression(compression);
+    return true;
+  }
+
+  // The wave's transaction markers are batches of their own, so a response has several.
+  bool split_fetches() {
+    bed_.gateway().split_fetches();
+    bed_.feed_spare_wave();
+    bed_.feed_spare_wave();
+    bed_.settle();
+    return bed_.gateway().has_split_fetch();
+  }
+
+  // It is the broker that has the held request. As in move_leaders(), all input is written first.
+  bool crash_broker() {
+    ClusterOperator& cluster = bed_.cluster_operator();
+    const minibroker::ClusterSettings& settings = bed_.setup().options.cluster;
+    const int broker = held_->broker;
+    bed_.feed_rest();
+    if (!cluster.crash_broker(
+            broker, std::max(settings.min_insync_replicas, settings.transaction_state_log_min_isr)))
+      return false;
+    const Duration limit = settings.broker_session_timeout + 10s;
+    bed_.wait_at_most(limit, [&] { return cluster.has_failed_over(broker); });
+    bed_.note(EntryKind::fault, "", fmt::format("other brokers take over from broker {}", broker));
+    if (fault_.action == Action::stop_broker) return true;
+    bed_.wait_at_most(500ms);
+    bed_.gateway().cluster().restart(broker, bed_.gateway().now());
+    if (bed_.wait_at_most(limit, [&] { return cluster.restore_leaders(broker); }))
+      bed_.note(EntryKind::fault, "", fmt::format("broker {} is back, and leads again", broker));
+    return true;
   }
 
   bool expire_session() {
@@ -231,12 +303,35 @@ class Injector {
     supervisor_.set_frozen(Slot::a, true);
     supervisor_.start(Slot::b);
     bed_.feed_spare_wave();
-    const bool has_successor =
-        bed_.wait_until([this] { return bed_.view(Slot::b).is_reading && bed_.is_settled(); });
+    bool has_successor = false;
+    bed_.wait_until([&] {
+      has_successor |= has_started(Slot::b);
+      return (has_successor && bed_.is_settled()) || may_wait_for_lock(has_successor);
+    });
     bed_.note(EntryKind::fault, supervisor_.process(Slot::a),
-              has_successor ? "thaws, now that a successor has taken over" : "thaws");
+              has_successor && bed_.is_settled() ? "thaws, now that a successor has taken over"
+                                                 : "thaws");
+    const bool is_complete = (has_successor && bed_.is_settled()) || has_outside_state();
     thaw();
-    return has_successor;
+    return is_complete;
+  }
+
+  bool has_started(Slot slot) {
+    return bed_.setup().options.is_source() ? bed_.view(slot).has_connected
+                                            : bed_.view(slot).is_reading;
+  }
+
+  [[nodiscard]] bool has_outside_state() const {
+    const Options& options = bed_.setup().options;
+    return !options.setup_command.empty() || !options.observe_command.empty() ||
+           options.outputs.empty();
+  }
+
+  // The frozen instance may hold a database lock, and then its successor is right to wait.
+  // One that has not begun to read may only be slow to start, so it gets longer.
+  bool may_wait_for_lock(bool is_reading) {
+    return has_outside_state() &&
+           bed_.stalled_for() >= lock_wait * (is_reading ? 1 : 3) + 3 * bed_.latency();
   }
 
   // A zombie that keeps consuming would catch up with its successor and overwrite its own stale
@@ -319,8 +414,9 @@ class Injector {
 
 }  // namespace
 
-bool inject(Testbed& testbed, const Fault& fault) {
-  return !testbed.failure() && Injector(testbed, fault).run();
+Injection inject(Testbed& testbed, const Fault& fault) {
+  if (testbed.failure() || testbed.has_stalled()) return Injection::none;
+  return Injector(testbed, fault).run();
 }
 
 }  // namespace fencepost::check

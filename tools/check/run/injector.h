@@ -6,7 +6,12 @@
 
 namespace fencepost::check {
 
-// False if the request never came, or there was nothing to act on.
-bool inject(Testbed& testbed, const Fault& fault);
+enum class Injection {
+  none,     // the request never came, or there was nothing to act on
+  partial,  // for example, the program was frozen but no successor took over
+  complete,
+};
+
+Injection inject(Testbed& testbed, const Fault& fault);
 
 }  // namespace fencepost::check

@@ -24,9 +24,9 @@ Offsets committed_offsets(const std::vector<minibroker::GroupState>& groups) {
 
 }  // namespace
 
-bool Ledger::update(const minibroker::Cluster& cluster, const std::set<std::string>& subscribed) {
+bool Ledger::update(const minibroker::Cluster& cluster, const std::set<std::string>& consumed) {
   for (const minibroker::PartitionState& state : cluster.partitions(0)) {
-    const bool is_consumed = options_.is_input(state.topic) || subscribed.contains(state.topic);
+    const bool is_consumed = options_.is_input(state.topic) || consumed.contains(state.topic);
     if (!is_consumed && !options_.is_output(state.topic)) continue;
     const TopicPartition partition{state.topic, state.index};
     const Log& log = logs_[partition];
@@ -38,7 +38,16 @@ bool Ledger::update(const minibroker::Cluster& cluster, const std::set<std::stri
     if (is_consumed) ends_[partition] = log.end;
   }
   const Offsets previous = std::exchange(committed_, committed_offsets(cluster.groups()));
+  for (const auto& [partition, offset] : committed_) committed_topics_.insert(partition.topic);
   return std::exchange(has_new_value_, false) || previous != committed_;
+}
+
+bool Ledger::set_observed(RecordList lines) {
+  const bool has_changed =
+      !std::ranges::equal(lines, observed_, {}, &TopicRecord::payload, &TopicRecord::payload);
+  observed_ = std::move(lines);
+  if (has_changed) ++observed_changes_;
+  return has_changed;
 }
 
 void Ledger::read_batch(const TopicPartition& partition, const protocol::RecordBatchView& batch) {
@@ -79,6 +88,7 @@ void Ledger::commit(Log& log, const TopicRecord& record) {
 Output Ledger::output() const {
   Output output;
   for (const std::string& topic : options_.outputs) output[topic];
+  if (!options_.observe_command.empty()) output[observed_topic] = observed_;
   for (const auto& [partition, log] : logs_)
     for (const auto& [offset, record] : log.committed) output[partition.topic].push_back(record);
   return output;

@@ -16,13 +16,19 @@ class Ledger {
  public:
   explicit Ledger(const Options& options) : options_(options) {}
 
-  // `subscribed` adds topics to the input whose offsets must be committed, such as repartition
+  // `consumed` adds topics to the input whose offsets must be committed, such as repartition
   // topics. True if an offset has changed, or a key in the output has a new value.
-  bool update(const minibroker::Cluster& cluster, const std::set<std::string>& subscribed);
+  bool update(const minibroker::Cluster& cluster, const std::set<std::string>& consumed);
+  // Takes the lines that --observe has printed. True if they have changed.
+  bool set_observed(RecordList lines);
 
   // Includes committed records above the last stable offset.
   [[nodiscard]] Output output() const;
   [[nodiscard]] std::size_t output_count() const { return output_count_; }
+  // Grows with every change of the output.
+  [[nodiscard]] std::size_t revision() const { return output_count_ + observed_changes_; }
+  // The topics for which offsets have ever been committed.
+  [[nodiscard]] const std::set<std::string>& committed_topics() const { return committed_topics_; }
   // For each consumed partition, the offset after its last committed record.
   [[nodiscard]] const Offsets& ends() const { return ends_; }
   // For each of these that has records, by how much the committed offset is lower.
@@ -45,6 +51,9 @@ class Ledger {
   std::map<TopicPartition, Log> logs_;
   Offsets ends_;
   Offsets committed_;
+  std::set<std::string> committed_topics_;
+  RecordList observed_;
+  std::size_t observed_changes_ = 0;
   std::size_t output_count_ = 0;
   bool has_new_value_ = false;
 };

@@ -18,7 +18,10 @@ bool Observer::on_request(const Entry& entry) {
       entry.is(ApiKey::fetch) || entry.is(ApiKey::offset_fetch) || entry.is(ApiKey::list_offsets);
   if (entry.is(ApiKey::produce))
     profile_.written_topics.insert(request.topics.begin(), request.topics.end());
+  if (entry.is(ApiKey::produce) && request.transactional_id.empty())
+    profile_.plainly_written_topics.insert(request.topics.begin(), request.topics.end());
   if (!entry.is(ApiKey::fetch)) return false;
+  profile_.has_repeated_work |= entry.process != "A1";
   bool is_further = false;
   for (const minibroker::sim::PartitionSummary& it : request.partitions) {
     if (!it.offset) continue;
@@ -28,6 +31,8 @@ bool Observer::on_request(const Entry& entry) {
     profile_.reads_uncommitted |= request.is_read_committed != true;
     const auto [furthest, is_first] = furthest_.try_emplace(it.partition, -1);
     profile_.starts_at_log_end |= is_first && *it.offset > 0;
+    profile_.first_fetched_offsets.try_emplace(it.partition, *it.offset);
+    profile_.has_repeated_work |= *it.offset < furthest->second;
     is_further |= *it.offset > furthest->second;
     furthest->second = std::max(furthest->second, *it.offset);
   }
@@ -38,15 +43,22 @@ void Observer::on_outcome(const Entry& entry) {
   ProcessView& process = views_[entry.process];
   if (entry.is(ApiKey::produce) && (entry.succeeded() || !entry.request.expects_response))
     ++process.writes;
+  else if (entry.is(ApiKey::produce) && entry.request.producer_id.value_or(-1) < 0)
+    profile_.has_repeated_work = true;
   if (entry.request.is_commit == false) ++process.aborts;
   if (!entry.response) return;
   if (entry.is(ApiKey::offset_fetch)) {
     process.is_blocked = entry.response->error == protocol::ErrorCode::unstable_offset_commit;
     process.lacks_offsets = entry.response->error == protocol::ErrorCode::not_coordinator;
   }
+  if (entry.is(ApiKey::add_offsets_to_txn) || entry.is(ApiKey::txn_offset_commit) ||
+      entry.is(ApiKey::end_txn))
+    process.owes_offsets = entry.is(ApiKey::add_offsets_to_txn) && entry.succeeded();
   note_membership(entry, *entry.response);
   if (!entry.succeeded()) return;
   if (entry.is(ApiKey::init_producer_id)) owners_[entry.request.transactional_id] = entry.process;
+  profile_.commits_without_generation |=
+      entry.is(ApiKey::txn_offset_commit) && entry.request.generation.value_or(-1) < 0;
   note_subscription(entry);
 }
 

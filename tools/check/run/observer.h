@@ -19,6 +19,7 @@ struct ProcessView {
   bool is_blocked = false;  // its last OffsetFetch met offsets of an open transaction
   bool has_left = false;
   bool lacks_offsets = false;  // its last OffsetFetch reached a former coordinator
+  bool owes_offsets = false;   // AddOffsetsToTxn has succeeded, and TxnOffsetCommit is unanswered
 };
 
 class Observer {

@@ -4,6 +4,7 @@
 
 #include <csignal>
 #include <cstdlib>
+#include <fstream>
 
 namespace fencepost::check {
 
@@ -13,6 +14,7 @@ namespace {
 
 constexpr Duration shutdown_grace = 10s;
 constexpr Duration restart_backoff = 200ms;  // per exit in a row
+constexpr Duration rerun_interval = 500ms;   // after an exit with 0
 constexpr Duration usage_interval = 1s;
 constexpr double clock_rate_min = 0.05;
 
@@ -100,6 +102,13 @@ bool Supervisor::is_changing() const {
       instances_, [](const Instance& it) { return it.kill_at || (it.is_wanted && !it.process); });
 }
 
+std::vector<std::string> Supervisor::log_lines() const {
+  std::ifstream log(log_file(Slot::a));
+  const LogExcerpt excerpt = excerpt_of(log);
+  return excerpt.lines.empty() && (exit_count_ > 0 || !at(Slot::a).process) ? last_exit_log_.lines
+                                                                            : excerpt.lines;
+}
+
 std::filesystem::path Supervisor::scratch_folder(Slot slot) const {
   return deployment_.folder / fmt::format("{}.tmp", letter_of(slot));
 }
@@ -130,9 +139,11 @@ Result<void> Supervisor::launch(Slot slot) {
     substitute(argument, "{dir}", scratch);
   }
   gateway_.assign(slot, instance.name);
-  Result<std::unique_ptr<Process>> started = Process::start(std::move(launch), watchdog_);
+  Result<std::unique_ptr<Process>> started =
+      Process::start(deployment_.program_launch(std::move(launch)), watchdog_);
   if (!started) return started.error();
   instance.process = std::move(*started);
+  instance.start_at = now_;
   note_(instance.name, "starts");
   return {};
 }
@@ -146,8 +157,18 @@ void Supervisor::notice_exit(Slot slot) {
   } else {
     const std::optional<int> code = instance.process->exit_code();
     if (!code) return;
+    std::ifstream log(log_file(slot));
+    last_exit_log_ = excerpt_of(log);
+    if (*code == 0 && gateway_.has_had_connection(slot)) {
+      finished_start_ = std::max(finished_start_, instance.start_at);
+      note_(instance.name, "exits with code 0");
+      kill(slot);
+      instance.start_at = now_ + rerun_interval;
+      return;
+    }
     ++exit_count_;
-    const std::string line = last_log_line(log_file(slot));
+    has_port_conflict_ |= last_exit_log_.has_port_conflict;
+    const std::string& line = last_exit_log_.headline;
     last_exit_ = fmt::format("exits with code {}{}{}", *code, line.empty() ? "" : ": ", line);
     note_(instance.name, last_exit_);
   }

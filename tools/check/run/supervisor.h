@@ -5,16 +5,12 @@
 #include <array>
 
 #include "tools/check/options.h"
+#include "tools/check/run/deployment.h"
 #include "tools/check/run/gateway.h"
+#include "tools/check/run/log_excerpt.h"
 #include "tools/check/run/process.h"
 
 namespace fencepost::check {
-
-struct Deployment {
-  std::filesystem::path folder;  // for logs and scratch directories
-  // {instance} of A and B. They are equal if B replaces A rather than sharing its work.
-  std::array<int, 2> instance_ids{};
-};
 
 class Supervisor {
  public:
@@ -47,11 +43,18 @@ class Supervisor {
   // Whether an instance is about to start or stop.
   [[nodiscard]] bool is_changing() const;
 
-  // Exits that nobody asked for, since the last reset.
+  // Whether a process that started at that time or later has connected and then exited with 0.
+  [[nodiscard]] bool has_finished_since(Duration time) const { return finished_start_ >= time; }
+  // Whether a process has exited, and its log says that its port is taken.
+  [[nodiscard]] bool has_port_conflict() const { return has_port_conflict_; }
+
+  // Other exits that nobody asked for, since the last reset.
   [[nodiscard]] int exit_count() const { return exit_count_; }
   void reset_exit_count() { exit_count_ = 0; }
   // The code and the last log line of the latest such exit.
   [[nodiscard]] const std::string& last_exit() const { return last_exit_; }
+  // From the log of A's process, or else of the latest such exit.
+  [[nodiscard]] std::vector<std::string> log_lines() const;
   [[nodiscard]] const Usage& usage() const { return usage_; }
 
  private:
@@ -61,7 +64,7 @@ class Supervisor {
     int start_count = 0;
     bool is_wanted = false;
     bool is_frozen = false;
-    Duration start_at{};
+    Duration start_at{};              // when it starts, or has started
     std::optional<Duration> kill_at;  // set once it has been sent SIGTERM
   };
 
@@ -82,7 +85,10 @@ class Supervisor {
   Note note_;
   std::array<Instance, 2> instances_;
   int exit_count_ = 0;
+  Duration finished_start_ = Duration::min();
+  bool has_port_conflict_ = false;
   std::string last_exit_;
+  LogExcerpt last_exit_log_;
   Usage usage_;  // total times, and the peak of memory
 
   Duration now_{};

@@ -18,6 +18,7 @@ bool is_routine(const Entry& entry) {
       entry.is(ApiKey::find_coordinator))
     return true;
   if (entry.response && !entry.succeeded()) return false;
+  if (entry.is(ApiKey::sasl_handshake) || entry.is(ApiKey::sasl_authenticate)) return true;
   if (entry.is(ApiKey::consumer_group_heartbeat) && entry.response)
     return entry.response->generation == entry.request.generation &&
            entry.response->partitions.empty();
@@ -44,6 +45,7 @@ Testbed::Testbed(const RunSetup& setup)
                   [this](const std::string& process, const std::string& text) {
                     note(EntryKind::lifecycle, process, text);
                   }),
+      probe_(setup.options, setup.deployment, setup.watchdog),
       started_at_(gateway_.now()) {}
 
 Profile Testbed::profile() const {
@@ -52,6 +54,9 @@ Profile Testbed::profile() const {
   profile.commits_all_offsets = ledger_.are_offsets_complete();
   profile.commits_one_too_low =
       !lags.empty() && std::ranges::all_of(lags, [](const auto& it) { return it.second == 1; });
+  profile.committed_topics = ledger_.committed_topics();
+  profile.changes_observed_state = has_observed_change_;
+  profile.has_port_conflict = supervisor_.has_port_conflict();
   profile.latency = latency_;
   profile.busy_cores =
       to_seconds(supervisor_.usage().times.running) / to_seconds(supervisor_.now() + 1ms);
@@ -71,11 +76,15 @@ void Testbed::note(EntryKind kind, const std::string& process, const std::string
 
 void Testbed::on_outcome(const SharedEntry& entry) {
   observer_.on_outcome(*entry);
+  if ((entry->is(ApiKey::sasl_handshake) || entry->is(ApiKey::sasl_authenticate)) &&
+      entry->response && !entry->succeeded())
+    login_error_ = entry->response->error;
   if (is_routine(*entry)) return;
   entry->at = gateway_.now() - started_at_;
   history_.push_back(entry);
   is_stale_ = true;
   has_fetched_wave_ |= entry->has_fetched_records();
+  if (has_finished()) return;
   if (entry->has_fetched_records() || entry->request.is_commit == false ||
       entry->is(ApiKey::join_group) || entry->is(ApiKey::sync_group))
     active_at_ = supervisor_.now();
@@ -87,12 +96,14 @@ void Testbed::feed(WaveMode mode) {
     return;
   }
   const Wave& wave = setup_.input.at(next_wave_++);
-  note(EntryKind::input, "", fmt::format("input records: {}", wave.records.size()));
+  if (!setup_.options.is_source())
+    note(EntryKind::input, "", fmt::format("input records: {}", wave.records.size()));
   input_count_ += wave.records.size();
   has_fetched_wave_ = false;
   operator_.write(wave, mode);
   refresh();
-  has_output_for_wave_ = false;
+  // What only --verify can see has to be taken on trust.
+  has_output_for_wave_ = setup_.options.outputs.empty() && setup_.options.observe_command.empty();
   fed_at_ = progress_at_ = consumed_at_ = supervisor_.now();
 }
 
@@ -154,8 +165,16 @@ bool Testbed::settle() {
 }
 
 bool Testbed::is_settled() {
-  if (supervisor_.is_changing() || has_open_transaction()) return false;
+  if (has_open_transaction()) return false;
+  const bool may_observe =
+      !setup_.options.observe_command.empty() && !supervisor_.is_frozen(Slot::a);
+  if (may_observe && observed_at_ < progress_at_) return false;
+  if (has_finished()) return true;
+  if (supervisor_.is_changing()) return false;
   const bool is_learning = setup_.known == nullptr;
+  if (setup_.options.is_source())
+    return has_output_for_wave_ ? quiet_for() >= 700ms + latency()
+                                : quiet_for() >= setup_.options.timeout * 6 / 10;
   if (ledger_.are_offsets_complete())
     return !is_learning || has_output_for_wave_ || quiet_for() >= 3 * setup_.options.settle;
   if (!has_read_all()) return false;
@@ -187,9 +206,60 @@ void Testbed::restart_stalled_program(const std::string& reason) {
   has_stalled_ = false;
 }
 
+Result<void> Testbed::observe() {
+  if (setup_.options.observe_command.empty()) return {};
+  for (probe_.start(supervisor_.now()); !setup_.stop.stop_requested(); gateway_.step(20ms)) {
+    if (const Result<void> updated = supervisor_.update(); !updated) return updated.error();
+    std::optional<Result<RecordList>> lines = probe_.poll(supervisor_.now());
+    if (!lines) continue;
+    if (!*lines) return lines->error();
+    has_observed_change_ |= ledger_.set_observed(std::move(**lines)) && next_wave_ > 0;
+    break;
+  }
+  return {};
+}
+
+// Only the observation after the shutdown must succeed. An earlier one can meet a lock, or come
+// before the program has created its tables.
+void Testbed::poll_probe() {
+  const Duration now = supervisor_.now();
+  if (std::optional<Result<RecordList>> lines = probe_.poll(now)) {
+    observed_at_ = probe_.started_at();
+    if (*lines && ledger_.set_observed(std::move(**lines))) {
+      has_observed_change_ = true;
+      progress_at_ = now;
+      supervisor_.reset_exit_count();
+      has_stalled_ = false;
+      note_output();
+    }
+    next_observation_at_ = now + std::clamp<Duration>(stalled_for() / 2, 200ms, 2s);
+  }
+  if (probe_.is_running() || supervisor_.is_frozen(Slot::a)) return;
+  const bool may_be_done = ledger_.are_offsets_complete() || has_finished() || has_read_all();
+  const bool is_outdated = observed_at_ < progress_at_ && now - probe_.started_at() >= 200ms;
+  if (may_be_done ? is_outdated || now >= next_observation_at_ : now - probe_.started_at() >= 3s)
+    probe_.start(now);
+}
+
+void Testbed::note_output() {
+  if (!std::exchange(has_output_for_wave_, true) && (next_wave_ > 1 || setup_.options.is_source()))
+    latency_ = std::max(latency_, supervisor_.now() - fed_at_);
+}
+
+// Quix Streams subscribes to its changelogs, but commits no offsets for them.
+std::set<std::string> Testbed::consumed_topics() const {
+  std::set<std::string> topics = observer_.subscribed_topics();
+  std::erase_if(topics, [this](const std::string& it) {
+    return !ledger_.committed_topics().contains(it) &&
+           (setup_.known == nullptr || !setup_.known->committed_topics.contains(it));
+  });
+  return topics;
+}
+
 void Testbed::step() {
   gateway_.step(50ms);
   if (const Result<void> updated = supervisor_.update(); !updated) failure_ = updated.error();
+  if (!setup_.options.observe_command.empty()) poll_probe();
   if (is_stale_ || gateway_.now() - refreshed_at_ > 250ms) {
     refresh();
     expire_leftovers();
@@ -202,15 +272,13 @@ void Testbed::refresh() {
   refreshed_at_ = gateway_.now();
   const std::size_t output_count = ledger_.output_count();
   const Offsets lags = ledger_.lags();
-  if (ledger_.update(gateway_.cluster(), observer_.subscribed_topics())) {
+  if (ledger_.update(gateway_.cluster(), consumed_topics())) {
     progress_at_ = supervisor_.now();
     supervisor_.reset_exit_count();
     has_stalled_ = false;
   }
   if (lags != ledger_.lags()) consumed_at_ = supervisor_.now();
-  if (ledger_.output_count() > output_count && !std::exchange(has_output_for_wave_, true) &&
-      next_wave_ > 1)
-    latency_ = std::max(latency_, supervisor_.now() - fed_at_);
+  if (ledger_.output_count() > output_count) note_output();
   open_transactions_.clear();
   for (const minibroker::TransactionState& it : gateway_.cluster().transactions()) {
     const std::string owner = observer_.owner_of(it.transactional_id);
@@ -229,25 +297,50 @@ void Testbed::expire_leftovers() {
                     (seen.is_reading && quiet_for() >= 1s + latency() && !has_open_transaction());
     else
       for (const auto& [group_id, member_id] : std::exchange(seen.members, {}))
-        operator_.remove_member(group_id, member_id);
+        if (!operator_.remove_member(group_id, member_id))
+          seen.members.emplace(group_id, member_id);
   }
   if (is_waiting)
     expire_transactions([&](const std::string& it) { return !supervisor_.is_active(it); });
 }
 
 // After a fatal error, some frameworks close their consumer and leave the process running. And
-// librdkafka does not repeat an OffsetFetch that fails with NOT_COORDINATOR.
+// librdkafka does not repeat an OffsetFetch that fails with NOT_COORDINATOR, and waits for ever for
+// a group coordinator that has left the cluster (librdkafka issue 5511).
 void Testbed::restart_if_shut_down() {
-  if (setup_.known == nullptr || supervisor_.is_changing() || supervisor_.is_frozen(Slot::a))
+  if (setup_.known == nullptr || supervisor_.is_changing() || supervisor_.is_frozen(Slot::a) ||
+      has_finished())
     return;
   const ProcessView& seen = view(Slot::a);
   const bool has_closed =
-      seen.has_left || (seen.has_connected && !gateway_.has_connections(Slot::a));
+      !setup_.options.is_source() &&
+      (seen.has_left || (seen.has_connected && !gateway_.has_connections(Slot::a)));
   if (restart_reasons_.size() >= forced_restarts_max) return;
   if (seen.lacks_offsets && quiet_for() >= 3s)
     restart_stalled_program("its client did not retry OffsetFetch after NOT_COORDINATOR");
+  else if (seen.owes_offsets && operator_.has_crashed_broker() && quiet_for() >= 5s)
+    restart_stalled_program("its client did not send TxnOffsetCommit to the new coordinator");
   else if (has_closed && quiet_for() >= 10s)
     restart_stalled_program("it had closed its consumer");
+}
+
+bool Testbed::is_crash_looping() const {
+  return supervisor_.exit_count() >= exits_in_a_row_max && !supervisor_.is_wanted(Slot::b);
+}
+
+std::string Testbed::login_problem() const {
+  const Profile& seen = observer_.profile();
+  if (setup_.known != nullptr) return "";
+  if (setup_.options.cluster.sasl.users.empty())
+    return seen.sends(ApiKey::sasl_handshake)
+               ? "the program logs in with SASL; give its login with --user NAME:PASSWORD"
+               : "";
+  if (login_error_)
+    return "the program's SASL login failed with " + to_string(*login_error_) +
+           "; it must match --user, with PLAIN or SCRAM";
+  return seen.sends(ApiKey::metadata) && !seen.sends(ApiKey::sasl_handshake)
+             ? "the program does not log in with SASL, which --user requires"
+             : "";
 }
 
 void Testbed::look_for_failure() {
@@ -255,12 +348,16 @@ void Testbed::look_for_failure() {
   std::string reason = operator_.failure();
   if (setup_.stop.stop_requested())
     reason = "interrupted";
+  else if (setup_.known == nullptr && supervisor_.has_port_conflict() && setup_.options.jobs != 1)
+    reason = "the program's port is taken";
+  else if (!login_problem().empty())
+    reason = login_problem();
   else if (!has_connected && supervisor_.exit_count() >= 3)
     reason = "the program never connected: it " + supervisor_.last_exit();
   else if (!has_connected && supervisor_.now() >= timeout() / 2)
     reason =
         "the program never connected; it must use BOOTSTRAP_SERVERS or {bootstrap}, without TLS";
-  else if (supervisor_.exit_count() >= exits_in_a_row_max && !supervisor_.is_wanted(Slot::b))
+  else if (is_crash_looping())
     reason = "the program never caught up: again and again it " + supervisor_.last_exit();
   else if (supervisor_.now() - consumed_at_ > 4 * timeout() ||
            ledger_.output_count() > 100'000 + 100 * input_count_)

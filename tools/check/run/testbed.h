@@ -6,6 +6,7 @@
 
 #include "tools/check/run/cluster_operator.h"
 #include "tools/check/run/observer.h"
+#include "tools/check/run/state_probe.h"
 #include "tools/check/run/supervisor.h"
 
 namespace fencepost::check {
@@ -46,6 +47,9 @@ class Testbed {
   void feed_rest();
   void end_input_transaction(bool is_commit);
 
+  // Runs --observe, if it is given, and waits for it. Errors: as StateProbe::poll().
+  Result<void> observe();
+
   // Times out the open transactions of the chosen processes. False if there is none.
   bool expire_transactions(const std::function<bool(const std::string& process)>& is_chosen);
 
@@ -77,6 +81,10 @@ class Testbed {
   void restart_stalled_program(const std::string& reason);
   [[nodiscard]] const std::vector<std::string>& restart_reasons() const { return restart_reasons_; }
 
+  // Whether the timeout has passed without progress.
+  [[nodiscard]] bool has_stalled() const { return has_stalled_; }
+  [[nodiscard]] bool is_crash_looping() const;
+
   // Why the run cannot go on.
   [[nodiscard]] const std::optional<Error>& failure() const { return failure_; }
 
@@ -84,8 +92,14 @@ class Testbed {
   void on_outcome(const SharedEntry& entry);
   void step();
   void refresh();
+  void poll_probe();
+  void note_output();
+  // Whether the program has run once more since the last change, and has exited with 0.
+  [[nodiscard]] bool has_finished() const { return supervisor_.has_finished_since(progress_at_); }
+  [[nodiscard]] std::set<std::string> consumed_topics() const;
   void expire_leftovers();
   void restart_if_shut_down();
+  [[nodiscard]] std::string login_problem() const;
   void look_for_failure();
 
   const RunSetup& setup_;
@@ -96,6 +110,7 @@ class Testbed {
   Gateway gateway_;
   ClusterOperator operator_;
   Supervisor supervisor_;
+  StateProbe probe_;
   Instant started_at_;
   Instant refreshed_at_;
   std::optional<Error> failure_;
@@ -108,11 +123,15 @@ class Testbed {
   bool has_fetched_wave_ = false;
   bool has_output_for_wave_ = false;
   bool has_stalled_ = false;
+  std::optional<protocol::ErrorCode> login_error_;
   Duration fed_at_{};
   Duration progress_at_{};
   Duration active_at_{};
   Duration consumed_at_{};  // when the committed offsets last changed
   Duration latency_{};
+  Duration observed_at_ = Duration::min();  // when the last finished observation started
+  Duration next_observation_at_{};
+  bool has_observed_change_ = false;
 };
 
 }  // namespace fencepost::check

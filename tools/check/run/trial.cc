@@ -13,29 +13,58 @@ namespace {
 
 Error stall_reason(Testbed& bed) {
   const Options& options = bed.setup().options;
+  const bool commits_offsets =
+      bed.setup().known == nullptr || !bed.setup().known->committed_topics.empty();
   const std::set<std::string> read = bed.profile().read_topics;
   std::string detail = bed.has_open_transaction() ? "its transaction stays open"
-                       : bed.has_read_all()       ? "it has fetched its input, but not committed it"
-                                                  : "it has not fetched all its input";
+                       : options.is_source()      ? "its output is incomplete"
+                       : bed.has_read_all() && !commits_offsets
+                           ? "it has fetched its input, but its output is incomplete"
+                       : bed.has_read_all() ? "it has fetched its input, but not committed it"
+                                            : "it has not fetched all its input";
   for (const minibroker::TopicSettings& topic : options.inputs)
     if (!read.contains(topic.name))
       detail =
           "it never read topic " + topic.name + (read.empty() ? "" : ", only " + join(read, ", "));
+  if (bed.profile().starts_at_log_end)
+    detail += "; it skipped the first input, as auto.offset.reset=latest does";
   return {ErrorKind::stalled,
           fmt::format("the program never caught up: no progress for {:.0f} s (--timeout), and {}",
                       to_seconds(bed.timeout()), detail)};
 }
 
+// Call it before a restart or shutdown adds its own errors.
+void note_symptoms(Testbed& bed, Run& run) {
+  run.log_lines = bed.supervisor().log_lines();
+  run.last_refused = nullptr;
+  bool has_seen_fault = false;
+  for (const SharedEntry& entry : bed.history()) {
+    if (entry->kind == EntryKind::fault && !std::exchange(has_seen_fault, true))
+      run.last_refused = nullptr;
+    // The first JoinGroup of every member gets MEMBER_ID_REQUIRED.
+    if (entry->response && !entry->succeeded() &&
+        entry->response->error != protocol::ErrorCode::member_id_required)
+      run.last_refused = entry;
+  }
+}
+
 // Output that is written at shutdown counts too.
-Run shut_down(Testbed& bed, const std::optional<Error>& problem) {
+Run shut_down(Testbed& bed, const std::optional<Error>& problem, Run run = {}) {
+  if (bed.is_crash_looping()) run.stall = Harm::crash_loop;
+  if (!run.stall || bed.is_crash_looping()) note_symptoms(bed, run);
   bed.supervisor().stop(Slot::a);
   bed.wait_at_most(Duration::max(), [&] { return !bed.supervisor().is_changing(); });
-  Run run;
+  const Result<void> observed = bed.failure() ? Result<void>() : bed.observe();
   run.output = bed.ledger().output();
   run.history = bed.history();
   run.profile = bed.profile();
   run.restart_reasons = bed.restart_reasons();
   run.problem = bed.failure() ? bed.failure() : problem;
+  if (!observed) {
+    run.problem = observed.error();
+    run.stall.reset();
+    run.is_observed = false;
+  }
   return run;
 }
 
@@ -60,7 +89,8 @@ class Conclusion {
   Conclusion(Testbed& testbed, const Judge& judge)
       : bed_(testbed), options_(testbed.setup().options), judge_(judge) {}
 
-  Run reach(bool may_have_stopped) {
+  Run reach(bool may_have_stopped, bool tries_restart) {
+    Run run;
     std::optional<Error> problem;
     bool is_final = false;
     bed_.wait_until([&] {
@@ -69,22 +99,38 @@ class Conclusion {
     });
     if (!is_final && !bed_.failure()) {
       problem = stall_reason(bed_);
+      run.stall = Harm::hang;
+      note_symptoms(bed_, run);
+    }
+    if (problem && tries_restart) {
       bed_.restart_stalled_program("it had stopped making progress");
       is_final = bed_.wait_until([this] { return is_output_final(); }) || is_idle_without_offsets();
       if (is_final) problem->text += "; it went on only after a restart";
       if (is_final && may_have_stopped) problem.reset();
     }
-    Run run = shut_down(bed_, problem);
-    if (bed_.setup().stop.stop_requested()) return run;
+    if (!problem || bed_.failure()) run.stall.reset();
+    run = shut_down(bed_, problem, std::move(run));
+    if (bed_.setup().stop.stop_requested() || !run.is_observed) return run;
+    if (is_state_hidden()) judged_count_.reset();
     run.findings = findings();
     if (!is_final || bed_.failure()) std::erase_if(run.findings, std::not_fn(is_irreparable));
-    if (judge_error_) run.problem = judge_error_;
+    if (judge_error_) {
+      run.problem = judge_error_;
+      run.stall.reset();
+    }
     return run;
   }
 
  private:
+  // Whether --verify may judge something that changes without a trace in the ledger.
+  [[nodiscard]] bool is_state_hidden() const {
+    return !options_.verify_command.empty() && options_.observe_command.empty() &&
+           (options_.outputs.empty() || !options_.setup_command.empty());
+  }
+
   const Findings& findings() {
-    const std::size_t count = bed_.ledger().output_count();
+    const auto seconds = static_cast<std::size_t>(bed_.supervisor().now() / 1s);
+    const std::size_t count = bed_.ledger().revision() + (is_state_hidden() ? seconds : 0);
     if (std::exchange(judged_count_, count) == count) return findings_;
     Result<Findings> judged = judge_(bed_.ledger().output(), bed_.profile());
     if (!judged) judge_error_ = judged.error();
@@ -122,6 +168,17 @@ class Conclusion {
 
 Run run_fault_free(const RunSetup& setup) {
   Testbed bed(setup);
+  // The command may fail here, if it is the program that creates the tables.
+  if (bed.observe().ok()) {
+    const std::size_t revision = bed.ledger().revision();
+    if (bed.observe().ok() && bed.ledger().revision() != revision) {
+      Run run;
+      run.problem = invalid_argument(
+          "--observe prints different lines each time, although the program has not started; it "
+          "must print only the state of its own run, without times");
+      return run;
+    }
+  }
   bed.supervisor().start(Slot::a);
   for (const Wave& wave : setup.input) {
     bed.feed();
@@ -144,9 +201,18 @@ Run run_trial(const RunSetup& setup, const Faults& faults, const Judge& judge) {
   // Some clients commit the offsets of the second wave's markers in a transaction without output,
   // where a fault would be wasted. So that wave joins the warm-up, if it can be spared.
   if (!opens_trial(faults.front().action) && bed.waves_left() > 3 * faults.size()) bed.feed();
-  if (!strikes_at_startup(faults.front()) && !has_action(faults, Action::cold)) bed.settle();
+  if (setup.options.is_source()) {
+    if (!faults.front().point) bed.wait_until([&] { return bed.ledger().output_count() > 0; });
+  } else if (!strikes_at_startup(faults.front()) && !has_action(faults, Action::cold)) {
+    bed.settle();
+  }
   bool has_reached_faults = true;
-  for (const Fault& fault : faults) has_reached_faults &= inject(bed, fault);
+  Faults injected;
+  for (const Fault& fault : faults) {
+    const Injection injection = inject(bed, fault);
+    has_reached_faults &= injection == Injection::complete;
+    if (injection != Injection::none) injected.push_back(fault);
+  }
   // A client may raise an ignored error on the next send, so the program gets to commit first.
   if (faults.back().action == Action::error)
     bed.wait_at_most(1s + bed.latency(), [&] { return bed.ledger().are_offsets_complete(); });
@@ -156,7 +222,10 @@ Run run_trial(const RunSetup& setup, const Faults& faults, const Judge& judge) {
     bed.settle();
   }
   bed.feed_rest();
-  Run run = Conclusion(bed, judge).reach(std::ranges::any_of(faults, may_stop_program));
+  Run run = Conclusion(bed, judge)
+                .reach(std::ranges::any_of(injected, may_stop_program),
+                       !compresses_input(faults.back().action));
+  run.injected = std::move(injected);
   run.has_reached_faults = has_reached_faults;
   return run;
 }

@@ -12,7 +12,12 @@ struct Run {
   History history;
   Profile profile;
   std::vector<std::string> restart_reasons;  // why a running program had to be restarted
+  Faults injected;
   bool has_reached_faults = true;
+  bool is_observed = true;             // false if --observe failed at the end
+  std::optional<Harm> stall;           // hang or crash_loop, if that is the problem
+  std::vector<std::string> log_lines;  // of the program, from the time of the problem
+  SharedEntry last_refused;            // likewise; null if there is none since the first fault
   // Why the run proves nothing, unless it has findings. Kind invalid_argument: a usage error.
   std::optional<Error> problem;
 };

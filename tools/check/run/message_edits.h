@@ -1,0 +1,20 @@
+// Rewrites requests and responses, for the faults that concern only a part of a message.
+#pragma once
+
+#include <optional>
+
+#include "tools/check/run/history.h"
+
+namespace fencepost::check {
+
+// Returns the Produce request without its first batch, or nothing if it has no other batch.
+std::optional<SharedBytes> without_first_batch(const Entry& produce);
+// Completes the response to such a request with an error for the batch that was left out.
+SharedBytes with_first_batch_refused(const Entry& produce, const SharedBytes& response,
+                                     protocol::ErrorCode error);
+
+// Cuts each partition of a Fetch response in the middle of its second batch, as a broker does at
+// the size limit. Returns nothing if no partition has two batches.
+std::optional<SharedBytes> with_split_batches(const Entry& fetch, const SharedBytes& response);
+
+}  // namespace fencepost::check
