@@ -150,7 +150,7 @@ History input_fetched_twice(const History& history) {
   };
   std::map<TopicPartition, Fetched> latest;
   for (const SharedEntry& entry : history) {
-    if (!entry->is(ApiKey::fetch) || !entry->response) continue;
+    if (!entry->is(ApiKey::fetch) || !entry->response || entry->is_closed) continue;
     for (const auto& it : entry->response->partitions) {
       if (!it.offset || it.record_count.value_or(0) == 0) continue;
       const auto earlier = latest.find(it.partition);

@@ -259,6 +259,7 @@ std::set<std::string> Testbed::consumed_topics() const {
 void Testbed::step() {
   gateway_.step(50ms);
   if (const Result<void> updated = supervisor_.update(); !updated) failure_ = updated.error();
+  if (gateway_.has_connections(Slot::a)) connected_at_ = supervisor_.now();
   if (!setup_.options.observe_command.empty()) poll_probe();
   if (is_stale_ || gateway_.now() - refreshed_at_ > 250ms) {
     refresh();
@@ -312,9 +313,10 @@ void Testbed::restart_if_shut_down() {
       has_finished())
     return;
   const ProcessView& seen = view(Slot::a);
+  // A client may close its bootstrap connection before it opens the next one.
   const bool has_closed =
       !setup_.options.is_source() &&
-      (seen.has_left || (seen.has_connected && !gateway_.has_connections(Slot::a)));
+      (seen.has_left || (seen.has_connected && supervisor_.now() - connected_at_ >= 5s));
   if (restart_reasons_.size() >= forced_restarts_max) return;
   if (seen.lacks_offsets && quiet_for() >= 3s)
     restart_stalled_program("its client did not retry OffsetFetch after NOT_COORDINATOR");

@@ -127,7 +127,8 @@ class Testbed {
   Duration fed_at_{};
   Duration progress_at_{};
   Duration active_at_{};
-  Duration consumed_at_{};  // when the committed offsets last changed
+  Duration connected_at_{};  // when instance A last had a connection
+  Duration consumed_at_{};   // when the committed offsets last changed
   Duration latency_{};
   Duration observed_at_ = Duration::min();  // when the last finished observation started
   Duration next_observation_at_{};
