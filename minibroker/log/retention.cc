@@ -26,7 +26,11 @@ bool PartitionLog::delete_front(std::size_t count) {
     segments_.roll(log_end_offset_);
     if (changes_) changes_->rolled[log_end_offset_] = state_.producers;
   }
-  return delete_records_before(segments_.all()[count].base_offset) == protocol::ErrorCode::none;
+  const std::int64_t offset = segments_.all()[count].base_offset;
+  if (delete_records_before(offset) != protocol::ErrorCode::none) return false;
+  // The log may have started there already, after DeleteRecords or by following its leader.
+  drop_segments_below(offset);
+  return true;
 }
 
 bool PartitionLog::delete_old_segments(Instant now) {

@@ -215,6 +215,18 @@ TEST_CASE("Old segments are deleted, the last one too, and offsets go on", "[log
   CHECK(append(log, plain({"c"}, 20000)).base_offset == 2);
 }
 
+TEST_CASE("An expired segment below the log start does not stay due for ever", "[log][retention]") {
+  LogSettings settings;
+  settings.cleanup.retention_ms = 5000;
+  PartitionLog log(settings);
+  append(log, plain({"a"}, 1000));
+  replicate_all(log);
+  REQUIRE(log.delete_records_before(1) == protocol::ErrorCode::none);
+  CHECK(log.delete_old_segments(test_start));
+  CHECK(log.size_bytes() == 0);
+  CHECK_FALSE(log.deletion_due(test_start).has_value());
+}
+
 TEST_CASE("Retention by size keeps at least its size", "[log][retention]") {
   LogSettings settings;
   settings.segments.roll_after_ms = 0;
