@@ -84,7 +84,7 @@ asio::awaitable<void> PartitionTask::sleep(Duration duration) {
   co_await client::wait_until(stopping_, clock_, until);
 }
 
-// The input may have grown before the snapshot topic. Any other problem shows in the takeover.
+// The input may have grown before the snapshot topic. A permanent error shows in the takeover.
 asio::awaitable<bool> PartitionTask::has_snapshot_partition() {
   TopicWatch& topics = services_->topics;
   topics_checked_at_ = clock_.now();
@@ -93,6 +93,10 @@ asio::awaitable<bool> PartitionTask::has_snapshot_partition() {
   if (failure_) co_return false;
   const TopicPartition& snapshots = options_.owner.snapshots;
   const Result<PartitionCounts> counts = topics.counts();
+  if (!counts && is_retriable(counts.error())) {
+    reporter_.warn(counts.error().text);
+    co_return false;
+  }
   if (!counts || snapshots.partition < counts->snapshots) co_return true;
   reporter_.warn("waiting for partition " + to_string(snapshots) + ": the topic has only " +
                  std::to_string(counts->snapshots) + " of the " + std::to_string(counts->input) +
