@@ -36,6 +36,14 @@ void OutputBuffer::truncate(std::size_t count) {
   }
 }
 
+std::vector<std::int32_t> OutputBuffer::partitions_needed() const {
+  std::vector<std::int32_t> counts(topics_.size(), 1);
+  for (const Item& item : items_)
+    if (item.partition && *item.partition >= counts[item.topic])
+      counts[item.topic] = std::min(*item.partition, INT32_MAX - 1) + 1;
+  return counts;
+}
+
 Result<OutputRecords> OutputBuffer::route(const std::vector<std::int32_t>& partition_counts,
                                           std::int32_t input_partition) const {
   std::map<std::pair<std::size_t, std::int32_t>, std::vector<protocol::NewRecord>> routed;

@@ -21,6 +21,8 @@ class OutputBuffer {
   void truncate(std::size_t count);
   void clear() { *this = OutputBuffer(); }
 
+  // For each of topics(), the least partition count that includes every explicit partition.
+  [[nodiscard]] std::vector<std::int32_t> partitions_needed() const;
   // `partition_counts` has one count for each of topics(). Error refused for a partition that its
   // topic lacks.
   [[nodiscard]] Result<OutputRecords> route(const std::vector<std::int32_t>& partition_counts,

@@ -41,9 +41,11 @@ Result<void> PartitionTask::call_hook() {
 }
 
 client::Task<OutputRecords> PartitionTask::route_output() {
+  const std::vector<std::int32_t> needed = steps_.output().partitions_needed();
   std::vector<std::int32_t> counts;
   for (const std::string& topic : steps_.output().topics()) {
-    const Result<std::int32_t> count = co_await services_->topics.output_partitions(topic);
+    const Result<std::int32_t> count =
+        co_await services_->topics.output_partitions(topic, needed[counts.size()]);
     if (!count) co_return count.error();
     counts.push_back(*count);
   }
@@ -72,7 +74,8 @@ asio::awaitable<PartitionTask::Next> PartitionTask::flush(bool is_last) {
   const WriteOutcome outcome = co_await store_->commit_flush(std::move(checkpoint), is_last);
   if (outcome.ok()) {
     committed_partition_count_ = partition_count;
-    is_offset_owed_ = has_snapshots && !store_->is_transactional();
+    // A store without transactions commits its offset only at its own interval.
+    is_offset_owed_ = (has_snapshots || must_flush_) && !store_->is_transactional();
   }
   if (!is_last) co_return after_flush(outcome, clock_.now() - begin);
   // The next owner meets whatever else went wrong.

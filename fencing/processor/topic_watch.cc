@@ -156,13 +156,13 @@ Duration TopicWatch::keep_alive_interval() const {
       std::clamp(expiry_ms_.value_or(INT64_MAX) / 4, keep_alive_ms_min, keep_alive_ms_max));
 }
 
-client::Task<std::int32_t> TopicWatch::output_partitions(std::string topic) {
+client::Task<std::int32_t> TopicWatch::output_partitions(std::string topic, std::int32_t needed) {
   if (topic == snapshots_)
     co_return Error{ErrorKind::refused, "output cannot go to the snapshot topic " + topic};
   client::Clock& clock = cluster_.clock();
   const Instant begin = clock.now();
   OutputTopic& known = outputs_[topic];
-  if (known.partitions > 0 && begin < known.checked_at + interval) co_return known.partitions;
+  if (known.partitions >= needed && begin < known.checked_at + interval) co_return known.partitions;
   known.checked_at = begin;
   while (true) {
     std::vector<std::string> topics(1, topic);
@@ -170,8 +170,13 @@ client::Task<std::int32_t> TopicWatch::output_partitions(std::string topic) {
         co_await cluster_.refresh_metadata(std::move(topics));
     if (cluster_.partition_count(topic) > 0) known.partitions = cluster_.partition_count(topic);
     // If a known topic is gone, Produce says so.
-    if (known.partitions > 0) co_return known.partitions;
+    if (known.partitions >= needed) co_return known.partitions;
     if (!metadata) co_return metadata.error();
+    if (known.partitions > 0) {
+      if (clock.now() >= begin + new_topic_delay) co_return known.partitions;
+      co_await clock.sleep_until(clock.now() + milliseconds(500));
+      continue;
+    }
     protocol::ErrorCode code = protocol::ErrorCode::leader_not_available;
     for (const auto& it : metadata->topics)
       if (it.name == topic && it.error_code != protocol::ErrorCode::none) code = it.error_code;

@@ -33,9 +33,10 @@ class TopicWatch {
   // How often an idle partition commits, so that its offset and its transactional id do not expire.
   [[nodiscard]] Duration keep_alive_interval() const;
 
-  // The partition count of an output topic, at most `interval` old while brokers respond. Errors:
-  // refused for a missing topic or ACL; those of a call.
-  client::Task<std::int32_t> output_partitions(std::string topic);
+  // The partition count of an output topic, at most `interval` old while brokers respond. It is
+  // looked up at once if it is below `needed`, which is at least 1. Errors: refused for a missing
+  // topic or ACL; those of a call.
+  client::Task<std::int32_t> output_partitions(std::string topic, std::int32_t needed);
 
  private:
   struct OutputTopic {
