@@ -16,6 +16,12 @@
 
 namespace fencepost::simulation {
 
+struct Policies {
+  fencing::SafetyPolicy safety;
+  fencing::BadRecordPolicy on_bad_record = fencing::BadRecordPolicy::stop;
+  std::optional<Duration> recovery_timeout = std::nullopt;
+};
+
 struct Context {
   const Plan& plan;
   const SimulationOptions& options;
@@ -25,8 +31,12 @@ struct Context {
   Findings findings = {};
   // Actions by their time. A sleeper for each makes the world stop there.
   std::multimap<Instant, std::function<void()>> agenda = {};
+  int input_partitions = plan.partitions;
+  Policies policies = {.safety = {.on_added_partitions = plan.on_added_partitions},
+                       .on_bad_record = plan.on_bad_record};  // for the next worker that starts
 
   [[nodiscard]] Instant now() const { return world->clock().now(); }
+  [[nodiscard]] std::int64_t now_ms() const { return to_timestamp(now()); }
   void after(Duration delay, std::function<void()> action) {
     const Instant time = now() + delay;
     agenda.emplace(time, std::move(action));

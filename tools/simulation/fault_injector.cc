@@ -53,9 +53,13 @@ void note_late_offset(Context& context, const Fault& fault) {
 
 }  // namespace
 
-FaultInjector::FaultInjector(Context& context, Fleet& fleet, Producers& producers,
+FaultInjector::FaultInjector(Context& context, Fleet& fleet, Operator& staff, Producers& producers,
                              std::vector<StateChecker>& checkers)
-    : context_(context), fleet_(fleet), producers_(producers), checkers_(checkers) {
+    : context_(context),
+      fleet_(fleet),
+      operator_(staff),
+      producers_(producers),
+      checkers_(checkers) {
   for (int kind = 0; kind < fault_kind_count; ++kind)
     context.findings.reach(path_of(static_cast<FaultKind>(kind)), false);
   context.findings.reach(cut_point_path, false);
@@ -162,7 +166,43 @@ FaultInjector::Undo FaultInjector::inject(const Fault& fault) {
       for (int worker = 0; worker < context_.plan.workers; ++worker)
         fleet_.kill(worker, fault.duration);
       break;
+    default:
+      return begin_condition(fault);
   }
+  return [] {};
+}
+
+FaultInjector::Undo FaultInjector::begin_condition(const Fault& fault) {
+  StateChecker& checker = checkers_.at(static_cast<std::size_t>(fault.partition.partition));
+  std::vector<GeneratedRecord> records;
+  if (fault.kind == FaultKind::producer_quota) {
+    producers_.set_quota("producer_byte_rate");
+  } else if (fault.kind == FaultKind::consumer_quota) {
+    producers_.set_quota("consumer_byte_rate");
+  } else if (fault.kind == FaultKind::backlog) {
+    for (int index = 0; index < fault.count; ++index) records.push_back(backlog_record(index));
+  } else if (fault.bad_record) {
+    // The bad record is folded together with good ones on both sides.
+    records = {backlog_record(-fault.number), bad_record(*fault.bad_record, -fault.number),
+               backlog_record(fault.number)};
+  } else if (fault.kind == FaultKind::flaky_hook) {
+    fleet_.sink().make_flaky();
+  } else if (fault.kind == FaultKind::failing_hook) {
+    fleet_.sink().fail_for(fault.partition.partition);
+  } else if (fault.kind == FaultKind::add_partition) {
+    operator_.expect_added_partition();
+    producers_.add_partition(fault.duration);
+  } else if (fault.kind == FaultKind::retention) {
+    operator_.expect_retention();
+    for (StateChecker& it : checkers_) it.note_snapshot_loss();
+    producers_.apply_retention(fault.duration);
+  } else {
+    const Table& state = checker.committed_state();
+    if (state.empty()) return {};
+    checker.note_snapshot_loss();
+    records.push_back({state.rbegin()->first, std::nullopt});
+  }
+  if (!records.empty()) producers_.write(fault.partition, std::move(records));
   return [] {};
 }
 
@@ -215,7 +255,8 @@ FaultInjector::Undo FaultInjector::lose_tail(const Fault& fault) {
   LogHistory& history =
       fault.kind == FaultKind::lose_input_tail ? checker.input() : checker.snapshots();
   const std::int64_t end = history.lose_tail(static_cast<std::size_t>(fault.number));
-  fleet_.expect_data_loss();
+  if (fault.kind == FaultKind::lose_snapshot_tail) checker.note_snapshot_loss();
+  operator_.expect_truncation();
   for (int id = 1; id <= broker_count; ++id) {
     context_.cluster.crash(id, Unsynced::kept, context_.now());
     context_.cluster.truncate(id, fault.partition.topic, fault.partition.partition, end);

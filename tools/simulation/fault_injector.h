@@ -13,7 +13,7 @@ namespace fencepost::simulation {
 class FaultInjector {
  public:
   // Puts the faults on the agenda.
-  FaultInjector(Context& context, Fleet& fleet, Producers& producers,
+  FaultInjector(Context& context, Fleet& fleet, Operator& staff, Producers& producers,
                 std::vector<StateChecker>& checkers);
 
   // Fires or ends a fault that waits for this request.
@@ -35,9 +35,11 @@ class FaultInjector {
   Undo cut_links(const minibroker::sim::Party& party);
   Undo crash(const Fault& fault);
   Undo lose_tail(const Fault& fault);
+  Undo begin_condition(const Fault& fault);
 
   Context& context_;
   Fleet& fleet_;
+  Operator& operator_;
   Producers& producers_;
   std::vector<StateChecker>& checkers_;
   std::vector<const Fault*> armed_;

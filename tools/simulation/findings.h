@@ -21,6 +21,8 @@ struct Findings {
   // Set once Kafka may have forgotten a committed offset. That excuses no wrong state.
   std::string offset_defect;
   bool is_over = false;  // the run stops
+  // The workload's records are too large for this plan's limits, so the run proves nothing.
+  bool has_outgrown_limits = false;
 
   void violate(const std::string& text) {
     if (!std::exchange(is_over, true)) violation = text;
@@ -32,6 +34,9 @@ struct Findings {
   void end_as_permitted(const std::string& cause) {
     permitted.insert(cause);
     is_over = true;
+  }
+  void outgrow_limits() {
+    if (!std::exchange(is_over, true)) has_outgrown_limits = true;
   }
   void reach(const std::string& path, bool is_reached = true) {
     bool& known = paths[path];

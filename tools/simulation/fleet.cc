@@ -1,8 +1,8 @@
 #include "tools/simulation/fleet.h"
 
 #include <algorithm>
-#include <array>
 
+#include "protocol/messages/fetch.h"
 #include "tools/simulation/fence_checker.h"
 #include "tools/simulation/frames.h"
 
@@ -10,16 +10,8 @@ namespace fencepost::simulation {
 
 namespace {
 
-// Paths that show only in a worker's log: a part of the line, and the path.
-constexpr auto logged_paths = std::to_array<std::pair<std::string_view, const char*>>({
-    {"a transaction is open on", "takeover: waited for an open transaction"},
-    {"holds the offset", "takeover: waited for an unstable offset"},
-    {"delete.retention.ms", "takeover: outlasted delete.retention.ms and was repeated"},
-    {"is stale", "reader: stale leader recognized"},
-    {"given up, fenced", "fence: flush at revocation refused"},
-    {"on_missing_offset", "policy: continued without an offset after a refusal"},
-    {"on_data_loss", "policy: continued behind a truncation after a refusal"},
-});
+// A process may log this many warnings, and one more for each second of its life.
+constexpr int warnings_at_once_max = 20;
 
 // The group leader then assigns as if nobody owned anything, as Java 3.3 does for a member whose
 // generation it cannot read.
@@ -33,13 +25,12 @@ void hide_owned_partitions(const SharedBytes& request, SharedBytes& response) {
 
 }  // namespace
 
-Fleet::Fleet(Context& context, RequestHook on_request)
-    : context_(context), on_request_(std::move(on_request)) {
+Fleet::Fleet(Context& context, Operator& staff, RequestHook on_request)
+    : context_(context), operator_(staff), on_request_(std::move(on_request)) {
   Random random(context.plan.seed, "fleet");
   for (int worker = 0; worker < context.plan.workers; ++worker)
     slots_.push_back({nullptr, context.start + worker * milliseconds(static_cast<std::int64_t>(
                                                             random.below(3'000)))});
-  for (const auto& [part, path] : logged_paths) context.findings.reach(path, false);
 }
 
 WireTap Fleet::tap(int worker) {
@@ -47,6 +38,9 @@ WireTap Fleet::tap(int worker) {
   WireTap tap;
   tap.on_request = [this, worker, checker](const SharedBytes& request) {
     checker->on_request(request);
+    if (context_.plan.has_small_fetches && api_key_in(request) == protocol::ApiKey::fetch &&
+        request_in<protocol::FetchRequest>(request).max_bytes > small_fetch_bytes)
+      context_.findings.violate(worker_name(worker) + " asks for more than fetch.max.bytes");
     on_request_(worker, api_key_in(request));
   };
   tap.on_response = [this, checker](const SharedBytes& request, SharedBytes& response) {
@@ -57,19 +51,41 @@ WireTap Fleet::tap(int worker) {
   return tap;
 }
 
-void Fleet::start(int worker) {
-  fencing::ProcessorOptions options = processor_options(context_.plan, worker);
-  options.safety = safety_;
+fencing::ProcessorSettings Fleet::settings_of(int worker) {
+  const Plan& plan = context_.plan;
+  fencing::ProcessorOptions options = processor_options(plan, worker);
+  options.safety = context_.policies.safety;
+  options.on_bad_record = context_.policies.on_bad_record;
+  options.recovery_timeout = context_.policies.recovery_timeout;
   options.fence = context_.options.fence;
   // One batch for each flush, so that the unfenced design fails only through a stale owner.
   if (options.fence == fencing::Fence::none) options.settings.emplace_back("batch.size=1000000");
-  options.log = [this, worker](fencing::LogLevel, const std::string& line) {
-    context_.trace(worker_name(worker) + "  " + line);
-    for (const auto& [part, path] : logged_paths)
-      if (line.find(part) != std::string::npos) context_.findings.reach(path);
-  };
-  fencing::ProcessorSettings settings =
-      resolve_settings(options, context_.options.workload.fold).value();
+  options.log = std::bind_front(&Fleet::on_log, this, worker);
+  if (has_commit_hook(plan)) options.before_commit = std::bind_front(&Sink::flush, &sink_);
+  const Application application(plan, context_.options.workload, context_.findings,
+                                context_.now_ms());
+  if (!plan.has_output)
+    return resolve_settings(options, std::bind_front(&Application::fold_plainly, application))
+        .value();
+  return resolve_settings(options, std::bind_front(&Application::fold, application),
+                          std::bind_front(&Application::on_timer, application))
+      .value();
+}
+
+void Fleet::on_log(int worker, fencing::LogLevel level, const std::string& line) {
+  Slot& it = slot(worker);
+  context_.trace(worker_name(worker) + "  " + line);
+  operator_.judge_log(worker, it.policies, line);
+  if (level != fencing::LogLevel::warning) return;
+  if (line.find("Flushes are now limited") != std::string::npos) it.has_warned_of_slow_flush = true;
+  if (++it.warnings >
+      warnings_at_once_max + (context_.now() - it.started) / std::chrono::seconds(1))
+    context_.findings.violate(worker_name(worker) + " floods its log: " + line);
+}
+
+void Fleet::start(int worker) {
+  slot(worker) = {nullptr, slot(worker).down_until, context_.policies, context_.now()};
+  fencing::ProcessorSettings settings = settings_of(worker);
   const std::uint64_t seed = Random(context_.plan.seed).next() + 1'000 * processes_.size();
   settings.processor.membership.seed = settings.processor.task.owner.pipeline.seed = seed;
   context_.trace(worker_name(worker) + "  starts");
@@ -81,31 +97,12 @@ void Fleet::start(int worker) {
 void Fleet::supervise() {
   for (int worker = 0; worker < context_.plan.workers; ++worker) {
     if (const HostedProcessor* it = process(worker); it != nullptr && it->result()) {
-      if (!it->result()->ok()) judge_exit(worker, it->result()->error());
+      if (!it->result()->ok())
+        operator_.judge_exit(worker, slot(worker).policies, it->result()->error());
       retire(worker);
     }
     if (process(worker) == nullptr && context_.now() >= slot(worker).down_until) start(worker);
   }
-}
-
-void Fleet::judge_exit(int worker, const Error& error) {
-  context_.trace(worker_name(worker) + "  exits: " + error.text);
-  const auto names = [&error](std::string_view part) {
-    return error.text.find(part) != std::string::npos;
-  };
-  if (context_.plan.expires_offsets && names("on_missing_offset"))
-    safety_.on_missing_offset = fencing::OffsetReset::earliest;
-  else if (expects_data_loss_ && names("truncated"))
-    safety_.on_data_loss = fencing::OffsetReset::earliest;
-  else if (context_.plan.has_static_members && names("FENCED_INSTANCE_ID"))
-    context_.findings.permitted.insert(
-        "a late join request fences a static member, which restarts");
-  else if (names("on_missing_offset") && !context_.findings.offset_defect.empty())
-    context_.findings.end_as_permitted(context_.findings.offset_defect);
-  else if (names("on_missing_offset"))  // a dropped marker can lose the first offset
-    context_.findings.report_wrong_state(worker_name(worker) + " exits: " + error.text);
-  else
-    context_.findings.violate(worker_name(worker) + " exits: " + error.text);
 }
 
 void Fleet::retire(int worker) {
@@ -118,7 +115,13 @@ void Fleet::retire(int worker) {
   findings.reach("group: partition lost", counters.lost_partitions > 0);
   findings.reach("reader: truncation detected", counters.truncations > 0);
   findings.reach("takeover: failed", counters.failed_takeovers > 0);
-  if (counters.truncations > 0 && !expects_data_loss_)
+  findings.reach("takeover: verified by the checksum", counters.verified_takeovers > 0);
+  findings.reach("flush: shrunk after a slow one", counters.shrunk_flushes > 0);
+  findings.reach("flush: with output", counters.outputs > 0);
+  findings.reach("flush: with fired timers", counters.timers > 0);
+  if (counters.shrunk_flushes > 0 && !slot(worker).has_warned_of_slow_flush)
+    findings.violate(worker_name(worker) + " shrinks its flushes without a warning");
+  if (counters.truncations > 0 && !operator_.expects_truncation())
     findings.violate(worker_name(worker) + " reports a truncation that never happened");
 }
 
@@ -132,6 +135,15 @@ void Fleet::kill(int worker, Duration downtime) {
   if (process(worker) == nullptr) return;
   process(worker)->kill();
   retire(worker);
+}
+
+std::vector<fencing::PartitionStatus> Fleet::status_of(int partition) {
+  std::vector<fencing::PartitionStatus> found;
+  for (const Slot& slot : slots_)
+    if (slot.process != nullptr)
+      for (fencing::PartitionStatus& it : slot.process->processor().status().partitions)
+        if (it.partition == partition) found.push_back(std::move(it));
+  return found;
 }
 
 bool Fleet::shut_down() {

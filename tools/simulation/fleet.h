@@ -1,5 +1,4 @@
-// The workers of a run and their operator, who restarts them and relaxes a safety policy when a
-// worker rightly refuses to continue.
+// The workers of a run. One that has ended is started again, with the operator's current policies.
 #pragma once
 
 #include <functional>
@@ -8,6 +7,8 @@
 
 #include "tools/simulation/context.h"
 #include "tools/simulation/hosted_processor.h"
+#include "tools/simulation/operator.h"
+#include "tools/simulation/sink.h"
 
 namespace fencepost::simulation {
 
@@ -15,7 +16,7 @@ class Fleet {
  public:
   using RequestHook = std::function<void(int worker, protocol::ApiKey key)>;
 
-  Fleet(Context& context, RequestHook on_request);
+  Fleet(Context& context, Operator& staff, RequestHook on_request);
 
   // Judges the workers that have ended, and starts those that are due.
   void supervise();
@@ -23,27 +24,37 @@ class Fleet {
   HostedProcessor* process(int worker) { return slot(worker).process; }
   void kill(int worker, Duration downtime);
   void stop(int worker, Duration downtime);
-  // From now on a worker may refuse to continue because of a truncation.
-  void expect_data_loss() { expects_data_loss_ = true; }
-  // Asks every worker to stop for good. Returns whether all have.
+  // Asks every worker to stop until it is revived. Returns whether all have.
   bool shut_down();
+  void revive(int worker) { slot(worker).down_until = context_.now(); }
+
+  // What each worker that holds this partition says about it.
+  std::vector<fencing::PartitionStatus> status_of(int partition);
+  // Of its current or last process.
+  int warnings(int worker) { return slot(worker).warnings; }
+  Sink& sink() { return sink_; }
 
  private:
   struct Slot {
     HostedProcessor* process = nullptr;
     Instant down_until{};
+    Policies policies = {};
+    Instant started{};
+    int warnings = 0;
+    bool has_warned_of_slow_flush = false;
   };
 
   Slot& slot(int worker) { return slots_.at(static_cast<std::size_t>(worker)); }
   void start(int worker);
   WireTap tap(int worker);
-  void judge_exit(int worker, const Error& error);
+  fencing::ProcessorSettings settings_of(int worker);
+  void on_log(int worker, fencing::LogLevel level, const std::string& line);
   void retire(int worker);
 
   Context& context_;
+  Operator& operator_;
   RequestHook on_request_;
-  fencing::SafetyPolicy safety_;
-  bool expects_data_loss_ = false;
+  Sink sink_;
   std::vector<Slot> slots_;
   std::vector<std::unique_ptr<HostedProcessor>> processes_;  // including the dead ones
 };

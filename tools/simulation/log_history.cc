@@ -13,7 +13,7 @@ bool LogHistory::update(const minibroker::Cluster& cluster) {
     end_offset_ = header.last_offset() + 1;
     if (header.is_control_batch()) {
       if (const auto marker = protocol::read_marker(batch).value())
-        decide(header.producer_id,
+        decide(header,
                marker->type == protocol::ControlType::commit ? Fate::committed : Fate::aborted);
       continue;
     }
@@ -22,15 +22,18 @@ bool LogHistory::update(const minibroker::Cluster& cluster) {
       open_[header.producer_id].push_back(entries_.size());
       entries_.push_back({std::move(record), header.base_offset});
     }
-    if (!header.is_transactional()) decide(header.producer_id, Fate::committed);
+    if (!header.is_transactional()) decide(header, Fate::committed);
   }
   return true;
 }
 
-void LogHistory::decide(std::int64_t producer_id, Fate fate) {
-  auto transaction = open_.extract(producer_id);
+void LogHistory::decide(const protocol::RecordBatchHeader& header, Fate fate) {
+  auto transaction = open_.extract(header.producer_id);
   if (!transaction) return;
-  for (const std::size_t index : transaction.mapped()) entries_[index].fate = fate;
+  for (const std::size_t index : transaction.mapped()) {
+    entries_[index].fate = fate;
+    entries_[index].marker_offset = header.base_offset;
+  }
   if (fate == Fate::committed) commits_.push_back(std::move(transaction.mapped()));
 }
 

@@ -19,6 +19,7 @@ class LogHistory {
     std::int64_t batch_offset = 0;
     Fate fate = Fate::open;
     std::size_t lost_before = SIZE_MAX;  // the index of the first entry written after its loss
+    std::int64_t marker_offset = -1;
   };
   using Indexes = std::vector<std::size_t>;
 
@@ -33,12 +34,13 @@ class LogHistory {
   [[nodiscard]] const std::vector<Entry>& entries() const { return entries_; }
   // Committed transactions and plain batches, in commit order.
   [[nodiscard]] const std::vector<Indexes>& commits() const { return commits_; }
+  [[nodiscard]] bool has_open_transaction() const { return !open_.empty(); }
   [[nodiscard]] bool has_lost_records() const { return lost_from_ >= 0; }
   [[nodiscard]] std::int64_t lost_from() const { return lost_from_; }  // an offset; -1: no loss
   [[nodiscard]] std::int64_t end_offset() const { return end_offset_; }
 
  private:
-  void decide(std::int64_t producer_id, Fate fate);
+  void decide(const protocol::RecordBatchHeader& header, Fate fate);
 
   TopicPartition partition_;
   std::vector<Entry> entries_;

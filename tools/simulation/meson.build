@@ -1,14 +1,22 @@
 # Deterministic simulation of real Processors. The scenario engine shares its world.
 simulation_dependencies = [fencing, minibroker, dependency('fmt')]
 simulation_lib = static_library('simulation', files(
+  'administrator.cc',
+  'application.cc',
+  'conditions.cc',
+  'driver.cc',
+  'epilogue.cc',
   'fault_injector.cc',
   'fence_checker.cc',
   'fleet.cc',
   'hosted_processor.cc',
   'log_history.cc',
+  'operator.cc',
+  'output_checker.cc',
   'plan.cc',
   'producers.cc',
   'races.cc',
+  'reference_fold.cc',
   'run.cc',
   'simulated_world.cc',
   'simulation.cc',

@@ -46,7 +46,25 @@ constexpr std::array<FaultText, fault_kind_count> fault_texts{{
     {"input tail lost", "lose the tail of {partition} in a power failure of all brokers"},
     {"snapshot tail lost", "lose the tail of {partition} in a power failure of all brokers"},
     {"all workers down", "kill all workers for {time}"},
+    {"producer quota", "give the workers a producer quota"},
+    {"consumer quota", "give the workers a consumer quota"},
+    {"backlog of large records", "write a backlog of large records to {partition}"},
+    {"bad record", "write a record to {partition} {harm}"},
+    {"bad timer", "write a record to {partition} {harm}"},
+    {"commit hook fails now and then", "let every third commit hook fail"},
+    {"commit hook keeps failing", "let the commit hook of {partition} fail"},
+    {"partition added", "add an input partition, and its snapshot partition {time} later"},
+    {"snapshots deleted by retention", "let retention delete snapshots for {time}"},
+    {"stray tombstone", "write a stray tombstone to {partition}"},
 }};
+
+// In the order of their enumerations.
+constexpr std::array harm_texts{"whose fold throws", "whose state is too large",
+                                "whose output is too large", "whose timer throws"};
+constexpr std::array bad_record_policy_names{"stop", "pause", "skip", "dead_letter"};
+constexpr std::array epilogue_texts{"", ", a final restart", ", long idleness",
+                                    ", a start without a coordinator",
+                                    ", a start behind an open transaction"};
 
 ApiKey draw_trigger(Dice& dice, const Plan& plan) {
   const bool is_classic = plan.protocol != "consumer";
@@ -129,7 +147,46 @@ std::string in_seconds(Duration duration) {
   return fmt::format("{:.3f}s", std::chrono::duration<double>(duration).count());
 }
 
+// Needs the settings of the input and snapshot topics.
+void add_condition_settings(const Plan& plan, minibroker::ClusterSettings& settings) {
+  std::map<std::string, std::string> limit;
+  if (plan.has_small_messages) limit["max.message.bytes"] = std::to_string(small_message_bytes);
+  settings.topics.back().config.insert(limit.begin(), limit.end());
+  for (const std::string& topic : plan.output_topics)
+    settings.topics.push_back({topic, output_partitions, plan.replicas, limit});
+  if (plan.has_timers)
+    settings.topics.push_back({journal_topic, journal_partitions(plan), plan.replicas});
+  if (plan.on_bad_record == fencing::BadRecordPolicy::dead_letter)
+    settings.topics.push_back({dead_letter_topic, output_partitions, plan.replicas});
+  settings.quota_window_num = 3;
+  if (has_fault(plan, FaultKind::retention))
+    settings.log_initial_task_delay = settings.log_retention_check_interval = seconds(1);
+  // Kafka keeps both for a week, and the least that it can be set to is a minute.
+  if (plan.epilogue == Epilogue::idleness) {
+    settings.offsets_retention_minutes = 1;
+    settings.transactional_id_expiration = seconds(55);
+    settings.offsets_retention_check_interval =
+        settings.transaction_remove_expired_transaction_cleanup_interval = seconds(2);
+  }
+}
+
+std::string describe_conditions(const Plan& plan) {
+  std::string text;
+  if (plan.has_output) text += plan.has_timers ? ", output and timers" : ", output";
+  if (plan.has_small_messages) text += ", a small max.message.bytes";
+  if (has_fault(plan, FaultKind::bad_record) || has_fault(plan, FaultKind::bad_timer))
+    text += fmt::format(", on_bad_record={}",
+                        bad_record_policy_names.at(static_cast<std::size_t>(plan.on_bad_record)));
+  if (plan.on_added_partitions == fencing::AddedPartitions::refuse)
+    text += ", on_added_partitions=refuse";
+  return text + epilogue_texts.at(static_cast<std::size_t>(plan.epilogue));
+}
+
 }  // namespace
+
+bool has_fault(const Plan& plan, FaultKind kind) {
+  return std::ranges::count(plan.faults, kind, &Fault::kind) > 0;
+}
 
 Plan draw_plan(std::uint64_t seed) {
   Dice dice(seed, "world");
@@ -184,12 +241,15 @@ minibroker::ClusterSettings cluster_settings(const Plan& plan) {
     settings.log_initial_task_delay = settings.log_cleaner_backoff = seconds(1);
     config.insert({{"segment.ms", "500"}, {"min.cleanable.dirty.ratio", "0.01"}});
     // With both offsets and tombstones gone, no policy can restore the exact state.
-    if (!plan.expires_offsets) config["delete.retention.ms"] = "4000";
+    // Under a quota, a recovery may take longer than this.
+    if (!plan.expires_offsets && !plan.has_quotas) config["delete.retention.ms"] = "4000";
   }
   if (plan.expires_ids) {
     settings.transactional_id_expiration = settings.producer_id_expiration = seconds(4);
     settings.transaction_remove_expired_transaction_cleanup_interval = seconds(1);
     settings.producer_id_expiration_check_interval = seconds(1);
+    // The brokers report the default, or an idle worker would keep its id alive.
+    settings.broker_config["transactional.id.expiration.ms"] = "604800000";
   }
   if (plan.expires_offsets) {
     settings.offsets_retention_minutes = 1;
@@ -197,6 +257,7 @@ minibroker::ClusterSettings cluster_settings(const Plan& plan) {
   }
   settings.topics = {{input_topic, plan.partitions, plan.replicas},
                      {snapshot_topic, plan.partitions, plan.replicas, config}};
+  add_condition_settings(plan, settings);
   return settings;
 }
 
@@ -217,7 +278,13 @@ fencing::ProcessorOptions processor_options(const Plan& plan, int worker) {
     options.settings.push_back("group.instance.id=" + worker_name(worker));
   if (plan.has_small_fetches)
     options.settings.insert(options.settings.end(),
-                            {"max.partition.fetch.bytes=400", "batch.size=250"});
+                            {"max.partition.fetch.bytes=400", "batch.size=250",
+                             fmt::format("fetch.max.bytes={}", small_fetch_bytes)});
+  else if (plan.has_quotas)  // Kafka never serves a batch that exceeds a consumer's whole quota
+    options.settings.emplace_back("batch.size=2000");
+  if (plan.adds_partition) options.settings.emplace_back("metadata.max.age.ms=2000");
+  if (plan.on_bad_record == fencing::BadRecordPolicy::dead_letter)
+    options.dead_letters = dead_letter_topic;
   return options;
 }
 
@@ -238,7 +305,7 @@ std::string describe_world(const Plan& plan) {
   if (plan.compacts) text += ", compaction";
   if (plan.expires_ids) text += ", id expiry";
   if (plan.expires_offsets) text += ", offset expiry";
-  return text;
+  return text + describe_conditions(plan);
 }
 
 std::string_view to_string(FaultKind kind) {
@@ -246,12 +313,14 @@ std::string_view to_string(FaultKind kind) {
 }
 
 std::string to_string(const Fault& fault) {
+  const char* const harm =
+      fault.bad_record ? harm_texts.at(static_cast<std::size_t>(*fault.bad_record)) : "";
   std::string text =
       "at " + in_seconds(fault.start) + ", " +
       fmt::format(fmt::runtime(fault_texts.at(static_cast<std::size_t>(fault.kind)).sentence),
                   fmt::arg("worker", worker_name(fault.worker)), fmt::arg("broker", fault.broker),
                   fmt::arg("time", in_seconds(fault.duration)),
-                  fmt::arg("partition", to_string(fault.partition)));
+                  fmt::arg("partition", to_string(fault.partition)), fmt::arg("harm", harm));
   if (fault.trigger) text += fmt::format(", at its next {}", to_string(*fault.trigger));
   if (fault.until) text += fmt::format(", and then until its next {}", to_string(*fault.until));
   if (!fault.cut_point.empty()) text += fmt::format(", at {}", fault.cut_point);

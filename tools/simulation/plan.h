@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,12 +18,21 @@ namespace fencepost::simulation {
 
 inline constexpr const char* input_topic = "in";
 inline constexpr const char* snapshot_topic = "state";
+inline constexpr const char* output_topic = "simulation-output";
+inline constexpr const char* journal_topic = "simulation-journal";
+inline constexpr const char* dead_letter_topic = "simulation-dead-letters";
+inline constexpr int output_partitions = 2;
 inline constexpr const char* group_id = "g";
 inline constexpr int broker_count = 3;
 inline constexpr Duration broker_request_timeout = std::chrono::seconds(5);
 inline constexpr Duration worker_request_timeout = std::chrono::seconds(2);
 // Faults begin, and most of the input arrives, within this time.
 inline constexpr Duration fault_window = std::chrono::seconds(10);
+inline constexpr double quota_bytes_per_second = 4'000;
+inline constexpr std::size_t small_message_bytes = 1'000;  // as max.message.bytes
+inline constexpr int small_fetch_bytes = 900;              // as fetch.max.bytes
+// A workload with a larger record runs without quotas and without a small max.message.bytes.
+inline constexpr std::size_t workload_record_bytes_max = 300;
 
 enum class FaultKind {
   // Of a worker.
@@ -49,8 +59,30 @@ enum class FaultKind {
   lose_snapshot_tail,
   // Of all workers, for longer than the offsets' retention.
   outage,
+  // Conditions that outlast the other faults.
+  producer_quota,
+  consumer_quota,
+  backlog,
+  bad_record,
+  bad_timer,
+  flaky_hook,
+  failing_hook,
+  add_partition,
+  retention,
+  stray_tombstone,
 };
-inline constexpr int fault_kind_count = static_cast<int>(FaultKind::outage) + 1;
+inline constexpr int fault_kind_count = static_cast<int>(FaultKind::stray_tombstone) + 1;
+
+enum class BadRecord { throws, large_state, large_output, timer_throws };
+
+// What is tried once all input is folded. Each but the first ends with a restart of all workers.
+enum class Epilogue {
+  none,
+  restart,
+  idleness,          // no input for longer than offsets and transactional ids are kept
+  no_coordinator,    // a worker starts while its group has no coordinator
+  blocked_recovery,  // a worker starts behind a transaction that stays open
+};
 
 struct Fault {
   int number = 0;
@@ -63,6 +95,8 @@ struct Fault {
   std::optional<protocol::ApiKey> trigger;  // waits for the worker's next request of this API
   std::optional<protocol::ApiKey> until;    // after its duration, lasts until the next of this API
   std::string_view cut_point;               // of a crash; empty: at once
+  int count = 1;                            // of records to write
+  std::optional<BadRecord> bad_record;
 };
 
 struct Plan {
@@ -81,7 +115,30 @@ struct Plan {
   bool expires_offsets = false;
   fencing::FlushPolicy flush;
   std::vector<Fault> faults;
+  // From add_conditions().
+  bool has_output = false;
+  bool has_timers = false;
+  std::set<std::string> output_topics;
+  bool has_quotas = false;
+  bool has_small_messages = false;
+  bool adds_partition = false;
+  fencing::BadRecordPolicy on_bad_record = fencing::BadRecordPolicy::stop;
+  fencing::AddedPartitions on_added_partitions = fencing::AddedPartitions::warn;
+  Epilogue epilogue = Epilogue::none;
 };
+
+bool has_fault(const Plan& plan, FaultKind kind);
+inline bool has_commit_hook(const Plan& plan) {
+  return has_fault(plan, FaultKind::flaky_hook) || has_fault(plan, FaultKind::failing_hook);
+}
+// At the start. The journal grows with the input only where no broker fails: one that is cut off
+// would deny the new partition for longer than a Processor waits for it.
+inline int journal_partitions(const Plan& plan) {
+  return plan.partitions + (plan.adds_partition && plan.replicas > 1 ? 1 : 0);
+}
+inline bool has_size_limits(const Plan& plan) {
+  return plan.has_quotas || plan.has_small_messages;
+}
 
 Plan draw_plan(std::uint64_t seed);
 minibroker::ClusterSettings cluster_settings(const Plan& plan);

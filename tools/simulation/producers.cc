@@ -1,5 +1,7 @@
 #include "tools/simulation/producers.h"
 
+#include "tools/simulation/application.h"
+
 namespace fencepost::simulation {
 
 namespace {
@@ -19,7 +21,9 @@ Producers::Producers(Context& context)
       client_(
           context.world->network(), context.world->clock(), context.world->bootstrap(),
           {.connection = {.client_id = "producer", .request_timeout = std::chrono::seconds(1)}}),
-      random_(Random(context.plan.seed).next(), "input") {}
+      administrator_(context, client_),
+      random_(Random(context.plan.seed).next(), "input"),
+      own_random_(Random(context.plan.seed).next(), "own input") {}
 
 Producers::~Producers() {
   context_.world->run_until([this] { return is_idle(); });
@@ -33,6 +37,10 @@ void Producers::hold_transaction(const Fault& fault) {
   spawn(write_and_abort(fault));
 }
 
+void Producers::write(TopicPartition partition, std::vector<GeneratedRecord> records) {
+  spawn(write_records(std::move(partition), std::move(records)));
+}
+
 void Producers::spawn(asio::awaitable<void> work) {
   ++running_;
   asio::co_spawn(context_.world->io(), std::move(work), [this](const std::exception_ptr& thrown) {
@@ -41,21 +49,34 @@ void Producers::spawn(asio::awaitable<void> work) {
   });
 }
 
-client::TransactionalProducer Producers::make_producer(
-    std::optional<std::string> transactional_id) {
+client::TransactionalProducer Producers::make_producer(std::optional<std::string> transactional_id,
+                                                       Duration transaction_timeout) {
   client::TransactionalProducerOptions options;
   options.transactional_id = std::move(transactional_id);
-  options.transaction_timeout = std::chrono::seconds(10);
+  options.transaction_timeout = transaction_timeout;
+  if (context_.plan.has_quotas) options.pipeline.batch_bytes_max = 2'000;
   options.pipeline.delivery_timeout = std::chrono::seconds(2);
   return {context_.world->io().get_executor(), client_, options};
 }
 
 void Producers::append_burst(client::TransactionalProducer& producer) {
   const auto partition = static_cast<std::int32_t>(
-      random_.below(static_cast<std::uint64_t>(context_.plan.partitions)));
-  for (std::uint64_t count = 1 + random_.below(5); count > 0; --count)
-    producer.append({input_topic, partition},
-                    to_new_record(context_.options.workload.generate(random_)));
+      random_.below(static_cast<std::uint64_t>(context_.input_partitions)));
+  for (std::uint64_t count = 1 + random_.below(5); count > 0; --count) {
+    const GeneratedRecord generated = context_.options.workload.generate(random_);
+    if (context_.plan.has_quotas &&
+        generated.key.value_or("").size() + generated.value.value_or("").size() >
+            workload_record_bytes_max)
+      context_.findings.outgrow_limits();
+    producer.append({input_topic, partition}, to_new_record(generated));
+  }
+  if (!context_.plan.has_output) return;
+  for (std::uint64_t count = own_random_.below(4); count > 0; --count) {
+    protocol::NewRecord record = to_new_record(generate_own_record(own_random_));
+    // A producer whose clock is ahead must not make timers fire early.
+    if (own_random_.below(8) == 0) record.timestamp = context_.now_ms() + 2'000;
+    producer.append({input_topic, partition}, std::move(record));
+  }
 }
 
 asio::awaitable<void> Producers::write_input(int bursts, Duration gap_max) {
@@ -80,15 +101,27 @@ asio::awaitable<void> Producers::write_input(int bursts, Duration gap_max) {
   co_await producer.shut_down();
 }
 
-asio::awaitable<void> Producers::write_and_abort(const Fault& fault) {
+asio::awaitable<void> Producers::write_and_abort(Fault fault) {
   client::TransactionalProducer producer =
-      make_producer("stranger-" + std::to_string(fault.number));
+      make_producer("stranger-" + std::to_string(fault.number),
+                    std::max<Duration>(std::chrono::seconds(10), fault.duration));
   client::ProducerOutcome outcome = co_await producer.init();
   if (outcome.ok()) outcome = co_await producer.begin();
   if (outcome.ok()) {
     producer.append(fault.partition, to_new_record({"k1", "never committed"}));
     co_await client_.clock().sleep_until(context_.now() + fault.duration);
     co_await producer.abort();
+  }
+  co_await producer.shut_down();
+}
+
+asio::awaitable<void> Producers::write_records(TopicPartition partition,
+                                               std::vector<GeneratedRecord> records) {
+  client::TransactionalProducer producer = make_producer(std::nullopt);
+  const client::ProducerOutcome outcome = co_await producer.init();
+  if (outcome.ok()) {
+    for (const GeneratedRecord& it : records) producer.append(partition, to_new_record(it));
+    co_await producer.flush();
   }
   co_await producer.shut_down();
 }

@@ -1,8 +1,9 @@
-// The other clients of a run: the producer of the input, and strangers that hold a transaction
-// open. Their writes may fail; the checkers go by what reached the log.
+// The other clients of a run: the producers of the input, an administrator, and strangers that
+// write to the snapshot topic. Their writes may fail; the checkers go by what reached the log.
 #pragma once
 
 #include "client/transactional_producer.h"
+#include "tools/simulation/administrator.h"
 #include "tools/simulation/context.h"
 
 namespace fencepost::simulation {
@@ -19,18 +20,30 @@ class Producers {
   void feed(int bursts, Duration gap_max);
   // Writes a record to the fault's partition, and aborts it after the fault's duration.
   void hold_transaction(const Fault& fault);
+  // Writes these records outside of a transaction, in small batches.
+  void write(TopicPartition partition, std::vector<GeneratedRecord> records);
+  void set_quota(std::string key) { spawn(administrator_.set_quota(std::move(key))); }
+  void add_partition(Duration delay) { spawn(administrator_.add_partition(delay)); }
+  void apply_retention(Duration duration) { spawn(administrator_.apply_retention(duration)); }
+  void restore_compaction() { spawn(administrator_.set_cleanup_policy("compact")); }
   [[nodiscard]] bool is_idle() const { return running_ == 0; }
 
  private:
   void spawn(asio::awaitable<void> work);
-  client::TransactionalProducer make_producer(std::optional<std::string> transactional_id);
+  client::TransactionalProducer make_producer(
+      std::optional<std::string> transactional_id,
+      Duration transaction_timeout = std::chrono::seconds(10));
   void append_burst(client::TransactionalProducer& producer);
   asio::awaitable<void> write_input(int bursts, Duration gap_max);
-  asio::awaitable<void> write_and_abort(const Fault& fault);
+  asio::awaitable<void> write_and_abort(Fault fault);
+  asio::awaitable<void> write_records(TopicPartition partition,
+                                      std::vector<GeneratedRecord> records);
 
   Context& context_;
   client::ClusterClient client_;
+  Administrator administrator_;
   Random random_;
+  Random own_random_;  // for the simulation's own keys
   int running_ = 0;
 };
 

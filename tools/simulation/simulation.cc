@@ -7,6 +7,7 @@
 
 #include "protocol/base/digest.h"
 #include "protocol/base/text.h"
+#include "tools/simulation/conditions.h"
 #include "tools/simulation/run.h"
 
 namespace fencepost::simulation {
@@ -15,6 +16,9 @@ namespace {
 
 Plan selected_plan(std::uint64_t seed, const SimulationOptions& options) {
   Plan plan = draw_plan(seed);
+  // Without transactions, output and the state's checksum promise nothing.
+  if (options.fence == fencing::Fence::generation || options.workload.context_fold)
+    add_conditions(plan, options.workload);
   if (options.faults)
     std::erase_if(plan.faults, [&options](const Fault& it) {
       return std::ranges::count(*options.faults, it.number) == 0;

@@ -20,10 +20,14 @@ struct GeneratedRecord {
   std::optional<std::string> value;
 };
 
-// Both functions must be deterministic, and thread-safe with more than one job.
+// The functions must be deterministic, and thread-safe with more than one job. They never see keys
+// that begin with "__simulation-", with which the simulation adds records of its own.
 struct Workload {
   fencing::Fold fold;
   std::function<GeneratedRecord(Random& random)> generate;
+  fencing::ContextFold context_fold = {};  // if set, it is used instead of `fold`
+  fencing::TimerCallback on_timer = {};
+  std::vector<std::string> output_topics = {};  // all that they emit to; each has two partitions
 };
 
 // An order-sensitive hash for each key, with removals, keyless records and records without effect.

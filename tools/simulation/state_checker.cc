@@ -4,42 +4,47 @@
 #include <algorithm>
 
 #include "fencing/stored_positions.h"
-#include "tools/simulation/plan.h"
 
 namespace fencepost::simulation {
 
 namespace {
 
 using Fate = LogHistory::Fate;
+using fencing::BadRecordPolicy;
 
-void apply_snapshot(std::map<std::string, std::string>& table, const protocol::Record& snapshot) {
-  const std::string key(snapshot.key.value().text());
-  if (snapshot.value)
-    table[key] = snapshot.value->text();
-  else
-    table.erase(key);
-}
-
-std::string state_text(const std::map<std::string, std::string>& table, const std::string& key) {
-  return table.contains(key) ? fmt::format("{:?}", table.at(key)) : "absent";
-}
+// Without broker faults, a record is in the log this long after its timestamp.
+constexpr std::int64_t input_delay_max_ms = 500;
 
 }  // namespace
 
-StateChecker::StateChecker(const minibroker::Cluster& cluster, int partition,
-                           const fencing::Fold& fold, Findings& findings)
-    : cluster_(cluster),
-      fold_(fold),
-      findings_(findings),
+StateChecker::StateChecker(Context& context, int partition, OutputChecker& outputs)
+    : context_(context),
+      outputs_(outputs),
+      partition_(partition),
+      reference_(Application(context.plan, context.options.workload, context.findings), partition),
       input_({input_topic, partition}),
-      snapshots_({snapshot_topic, partition}) {}
+      snapshots_({snapshot_topic, partition}),
+      journal_({journal_topic, partition}) {}
 
 void StateChecker::update() {
-  const bool has_input = input_.update(cluster_);
-  const bool has_snapshots = snapshots_.update(cluster_);
-  if ((!has_input && !has_snapshots) || snapshots_.has_lost_records()) return;
-  while (checked_ < snapshots_.commits().size() && check_commit(snapshots_.commits()[checked_]))
+  const bool has_input = input_.update(context_.cluster);
+  const bool has_snapshots = snapshots_.update(context_.cluster);
+  if (has_input || has_snapshots) check_commits();
+}
+
+void StateChecker::check_commits() {
+  while (!is_excused_ && checked_ < snapshots_.commits().size() &&
+         check_commit(snapshots_.commits()[checked_]))
     ++checked_;
+}
+
+void StateChecker::report(const std::string& text) {
+  Findings& findings = context_.findings;
+  // The checksum was lost with the offset.
+  if (may_lack_snapshots_ && !findings.offset_defect.empty())
+    findings.end_as_permitted(findings.offset_defect);
+  else
+    findings.report_wrong_state(text);
 }
 
 // Whether that input entry belongs to the log that ends with entry `last`.
@@ -48,25 +53,36 @@ bool StateChecker::counts(std::size_t index, std::size_t last) const {
   return entry.fate == Fate::committed && entry.lost_before > last;
 }
 
-// Returns whether the record changed the table.
-bool StateChecker::fold_into(Table& table, const protocol::Record& record) {
-  const fencing::InputRecord input = fencing::to_input_record(record, input_.partition().partition);
-  const std::string key(input.key);
-  const fencing::KeyState state =
-      table.contains(key) ? fencing::KeyState(table[key]) : std::nullopt;
-  fencing::NewState next;
-  try {
-    next = fold_(state, input);
-  } catch (...) {
-    findings_.violate(fmt::format("the fold throws at offset {} of {}", record.offset,
-                                  to_string(input_.partition())));
-  }
-  if (next == state) return false;
-  if (next)
-    table[key] = *next;
-  else
-    table.erase(key);
-  return true;
+bool StateChecker::is_bad(const protocol::Record& record) const {
+  return simulation::is_bad(fencing::to_input_record(record, partition_));
+}
+
+std::vector<const protocol::Record*> StateChecker::bad_records() const {
+  std::vector<const protocol::Record*> records;
+  for (const LogHistory::Entry& it : input_.entries())
+    if (it.fate == Fate::committed && is_bad(it.record)) records.push_back(&it.record);
+  return records;
+}
+
+// The number of input entries up to and including that position; nothing while one of them has not
+// been seen or decided.
+std::optional<std::size_t> StateChecker::entries_up_to(
+    const fencing::SnapshotSource& source) const {
+  const std::vector<LogHistory::Entry>& input = input_.entries();
+  // A timer may name the offset of a marker.
+  const bool names_record = !context_.plan.has_timers;
+  const auto found = std::ranges::find_if(input, [&](const LogHistory::Entry& it) {
+    if (!names_record) return it.record.offset > source.offset || it.fate == Fate::open;
+    return it.fate == Fate::open ||
+           (it.record.offset == source.offset && it.record.leader_epoch == source.leader_epoch);
+  });
+  const auto index = static_cast<std::size_t>(found - input.begin());
+  if (names_record)
+    return found == input.end() || found->fate == Fate::open ? std::nullopt
+                                                             : std::optional(index + 1);
+  const bool is_decided = found == input.end() ? input_.end_offset() > source.offset
+                                               : found->record.offset > source.offset;
+  return is_decided ? std::optional(index) : std::nullopt;
 }
 
 // Returns false when the input that it names has not been seen or decided yet.
@@ -74,108 +90,258 @@ bool StateChecker::check_commit(const LogHistory::Indexes& commit) {
   const protocol::Record& newest = snapshots_.entries()[commit.back()].record;
   const Result<fencing::SnapshotSource> source = fencing::source_of(newest);
   if (!source) {
-    findings_.violate(to_string(snapshots_.partition()) + ": " + source.error().text);
+    if (!newest.value && has_fault(context_.plan, FaultKind::stray_tombstone)) return true;
+    context_.findings.violate(to_string(snapshots_.partition()) + ": " + source.error().text);
     return false;
   }
   const std::vector<LogHistory::Entry>& input = input_.entries();
   // After a truncation, one key is rewritten with an earlier position. That must change no state.
-  if (folded_ > 0 && input[folded_ - 1].lost_before != SIZE_MAX &&
-      source->offset < input_.lost_from()) {
-    apply_and_compare(commit, source->offset);
-    return true;
-  }
-  const auto named = std::ranges::find_if(input, [&source](const LogHistory::Entry& it) {
-    return it.fate == Fate::open ||
-           (it.record.offset == source->offset && it.record.leader_epoch == source->leader_epoch);
-  });
-  if (named == input.end() || named->fate == Fate::open) return false;
-  const auto last = static_cast<std::size_t>(named - input.begin());
-  if (last + 1 < folded_)
-    findings_.report_wrong_state(
-        fmt::format("{} offset {}: the state goes back from input offset {} to {}",
-                    to_string(snapshots_.partition()), newest.offset,
-                    input[folded_ - 1].record.offset, source->offset));
-  for (; folded_ <= last; ++folded_)
-    if (counts(folded_, last)) fold_into(expected_, input[folded_].record);
-  apply_and_compare(commit, source->offset);
+  const bool is_rewind = folded_ > 0 && input[folded_ - 1].lost_before != SIZE_MAX &&
+                         source->offset < input_.lost_from();
+  const std::optional<std::size_t> end = is_rewind ? folded_ : entries_up_to(*source);
+  if (!end || (context_.plan.has_timers && !has_journal_up_to(newest.timestamp))) return false;
+  if (*end < folded_)
+    report(fmt::format("{} offset {}: the state goes back from input offset {} to {}",
+                       to_string(snapshots_.partition()), newest.offset,
+                       input[folded_ - 1].record.offset, source->offset));
+  if (context_.plan.has_timers) replay_journal(newest.timestamp, *end);
+  fold_up_to(*end);
+  for (const std::size_t index : commit)
+    apply_snapshot(actual_, snapshots_.entries()[index].record);
+  drop_failed_timers(newest.timestamp);
+  compare(newest, source->offset);
   return true;
 }
 
-void StateChecker::apply_and_compare(const LogHistory::Indexes& commit, std::int64_t input_offset) {
-  for (const std::size_t index : commit)
-    apply_snapshot(actual_, snapshots_.entries()[index].record);
-  const protocol::Record& snapshot = snapshots_.entries()[commit.back()].record;
+// In a run with timers, only bad records get here: the others have a journal entry.
+void StateChecker::fold_up_to(std::size_t end) {
+  for (; folded_ < end; ++folded_) {
+    if (!counts(folded_, end - 1)) continue;
+    const protocol::Record& record = input_.entries()[folded_].record;
+    const BadRecordPolicy policy = context_.policies.on_bad_record;
+    if (!is_bad(record) && !context_.plan.has_timers)
+      take_effect(reference_.fold(expected_, record, 0));
+    else if (!is_bad(record) || policy < BadRecordPolicy::skip)
+      report(fmt::format("{}: the record at offset {} is skipped", to_string(input_.partition()),
+                         record.offset));
+    else if (policy == BadRecordPolicy::dead_letter)
+      outputs_.expect_dead_letter(partition_, record);
+  }
+}
+
+void StateChecker::take_effect(const Effect& effect) {
+  effect.apply_to(expected_);
+  for (const ExpectedOutput& it : effect.outputs) outputs_.expect(partition_, it);
+}
+
+// A flush stamps its records after its last call, and the next call comes after the flush.
+bool StateChecker::has_journal_up_to(std::int64_t time_ms) {
+  journal_.update(context_.cluster);
+  const auto state = context_.cluster.partition(journal_topic, partition_, 0);
+  if (!state || state->leader_id < 0 || state->log_end_offset != journal_.end_offset())
+    return false;
+  for (std::size_t i = replayed_; i < journal_.entries().size(); ++i) {
+    const LogHistory::Entry& it = journal_.entries()[i];
+    if (it.fate == Fate::open && parse_journal_entry(it.record.value->text()).now_ms <= time_ms)
+      return false;
+  }
+  return true;
+}
+
+void StateChecker::replay_journal(std::int64_t time_ms, std::size_t end) {
+  for (; replayed_ < journal_.entries().size() && !context_.findings.is_over; ++replayed_) {
+    const LogHistory::Entry& it = journal_.entries()[replayed_];
+    if (it.fate == Fate::aborted) continue;
+    const JournalEntry entry = parse_journal_entry(it.record.value->text());
+    if (entry.now_ms > time_ms) return;
+    if (entry.is_timer)
+      replay_timer(entry, std::string(it.record.key->text()));
+    else
+      replay_record(entry, end);
+  }
+}
+
+void StateChecker::replay_record(const JournalEntry& entry, std::size_t end) {
+  const std::vector<LogHistory::Entry>& input = input_.entries();
+  std::size_t index = folded_;
+  while (index < end && input[index].record.offset != entry.subject) ++index;
+  if (index >= end || !counts(index, index) || is_bad(input[index].record))
+    return report(fmt::format("{}: the record at offset {} takes effect twice, or must take none",
+                              to_string(input_.partition()), entry.subject));
+  fold_up_to(index);
+  const protocol::Record& record = input[folded_++].record;
+  for (const auto& [key, stored] : expected_)
+    if (stored.timer_ms && *stored.timer_ms <= std::min(record.timestamp, entry.now_ms) &&
+        !has_bad_timer(key))
+      report(fmt::format("{}: the record at offset {} is folded before the due timer of key {:?}",
+                         to_string(input_.partition()), record.offset, key));
+  take_effect(reference_.fold(expected_, record, entry.now_ms));
+}
+
+void StateChecker::replay_timer(const JournalEntry& entry, const std::string& key) {
+  const std::string timer = fmt::format("{}: the timer of key {:?} for {}",
+                                        to_string(input_.partition()), key, entry.subject);
+  if (!expected_.contains(key) || expected_.at(key).timer_ms != entry.subject)
+    return report(timer + " fires, but the key is " + describe_key(expected_, key));
+  if (entry.now_ms < entry.subject)
+    report(fmt::format("{} fires {} ms early", timer, entry.subject - entry.now_ms));
+  // Only input that was there before the worker started is sure to have been visible to it.
+  const bool is_input_prompt = context_.plan.replicas == 1 &&
+                               !context_.plan.has_transactional_input &&
+                               !has_fault(context_.plan, FaultKind::lose_snapshot_tail);
+  if (is_input_prompt && folded_ < input_.entries().size()) {
+    const protocol::Record& next = input_.entries()[folded_].record;
+    if (!is_bad(next) && next.timestamp < entry.subject &&
+        next.timestamp + input_delay_max_ms < entry.process_start_ms)
+      report(fmt::format("{} overtakes the earlier record at offset {}", timer, next.offset));
+  }
+  take_effect(reference_.fire(expected_, key, entry.now_ms));
+}
+
+// A callback that throws leaves no journal entry, only a snapshot without the timer.
+void StateChecker::drop_failed_timers(std::int64_t time_ms) {
+  for (auto& [key, stored] : expected_) {
+    if (!has_bad_timer(key) || !stored.timer_ms || *stored.timer_ms > time_ms ||
+        !actual_.contains(key) || actual_.at(key).timer_ms)
+      continue;
+    if (context_.policies.on_bad_record == BadRecordPolicy::dead_letter)
+      outputs_.expect_dead_timer(partition_, key, *stored.timer_ms);
+    stored.timer_ms.reset();
+  }
+}
+
+void StateChecker::compare(const protocol::Record& snapshot, std::int64_t input_offset) {
   if (actual_ == expected_) return;
-  Table differing;
-  std::ranges::set_symmetric_difference(actual_, expected_,
-                                        std::inserter(differing, differing.end()));
-  const std::string& key = differing.begin()->first;
-  findings_.report_wrong_state(
-      fmt::format("{} offset {}: key {:?} is {}, but by the input up to offset {} it is {}",
-                  to_string(snapshots_.partition()), snapshot.offset, key, state_text(actual_, key),
-                  input_offset, state_text(expected_, key)));
+  const std::string key = first_difference(actual_, expected_);
+  report(fmt::format("{} offset {}: key {:?} is {}, but by the input up to offset {} it is {}",
+                     to_string(snapshots_.partition()), snapshot.offset, key,
+                     describe_key(actual_, key), input_offset, describe_key(expected_, key)));
 }
 
+// A partition that has not been added yet counts as empty.
 bool StateChecker::is_fully_seen(const LogHistory& history) const {
-  const auto state =
-      cluster_.partition(history.partition().topic, history.partition().partition, 0);
-  return state->leader_id >= 0 && state->log_end_offset == history.end_offset() &&
-         state->last_stable_offset == state->log_end_offset;
+  // Retention moves the last stable offset past the records that it deletes, decided or not.
+  if (has_fault(context_.plan, FaultKind::retention) && history.has_open_transaction())
+    return false;
+  const auto state = context_.cluster.partition(history.partition().topic, partition_, 0);
+  return !state || (state->leader_id >= 0 && state->log_end_offset == history.end_offset() &&
+                    state->last_stable_offset == state->log_end_offset);
 }
 
-// The first input record below `end` whose effect no snapshot has; nullptr if there is none.
-const protocol::Record* StateChecker::first_unwritten(std::int64_t end) {
-  Table table = expected_;
+// The first input record below `end` whose effect is not committed; nullptr if there is none.
+const protocol::Record* StateChecker::first_unwritten(std::int64_t end) const {
   const std::vector<LogHistory::Entry>& input = input_.entries();
   for (std::size_t i = folded_; i < input.size(); ++i) {
     const protocol::Record& record = input[i].record;
-    if (counts(i, input.size()) && record.offset < end && fold_into(table, record)) return &record;
+    if (!counts(i, input.size()) || record.offset >= end) continue;
+    if (is_bad(record)
+            ? context_.policies.on_bad_record != BadRecordPolicy::skip
+            : context_.plan.has_timers || reference_.fold(expected_, record, 0).changes(expected_))
+      return &record;
   }
   return nullptr;
 }
 
 bool StateChecker::has_all_input() {
   if (!is_fully_seen(snapshots_) || !is_fully_seen(input_)) return false;
-  return snapshots_.has_lost_records() || (checked_ == snapshots_.commits().size() &&
-                                           first_unwritten(input_.end_offset()) == nullptr);
+  return is_excused_ || (checked_ == snapshots_.commits().size() &&
+                         first_unwritten(input_.end_offset()) == nullptr);
 }
 
-bool StateChecker::check_offset(std::int64_t committed_offset) {
+void StateChecker::check_offset(std::int64_t committed_offset) {
+  check_commits();
+  committed_offset_ = committed_offset;
   // The marker of the offset may arrive before that of its snapshots.
-  if (!is_fully_seen(snapshots_)) return false;
-  const bool is_at_end =
-      std::max<std::int64_t>(committed_offset, 0) == input_.end_offset() && is_fully_seen(input_);
-  if (snapshots_.has_lost_records()) return is_at_end;
-  if (checked_ < snapshots_.commits().size()) return false;
+  is_offset_covered_ =
+      is_fully_seen(snapshots_) && (is_excused_ || checked_ == snapshots_.commits().size());
+  if (!is_offset_covered_ || is_excused_) return;
+  outputs_.check_no_surplus(partition_);
   const protocol::Record* unwritten = first_unwritten(committed_offset);
-  if (unwritten == nullptr) return is_at_end;
+  is_offset_covered_ = unwritten == nullptr;
   // After a truncation the offset may still refer to the lost records.
-  if (!input_.has_lost_records())
-    findings_.report_wrong_state(
-        fmt::format("{}: offset {} is committed, but the record at {} is in no snapshot",
-                    to_string(input_.partition()), committed_offset, unwritten->offset));
-  return false;
+  if (unwritten != nullptr && !input_.has_lost_records())
+    report(fmt::format("{}: offset {} is committed, but the record at {} is in no snapshot",
+                       to_string(input_.partition()), committed_offset, unwritten->offset));
+}
+
+bool StateChecker::has_committed_input_before(std::int64_t offset) const {
+  return is_offset_covered_ &&
+         std::ranges::none_of(input_.entries(), [&](const LogHistory::Entry& it) {
+           return it.fate != Fate::aborted && it.record.offset >= committed_offset_ &&
+                  it.record.offset < offset;
+         });
+}
+
+std::string StateChecker::lag(std::int64_t time_ms) const {
+  if (!is_offset_covered_ || std::max<std::int64_t>(committed_offset_, 0) != input_.end_offset() ||
+      !is_fully_seen(input_))
+    return fmt::format("{} ends at {} and its committed offset is {}",
+                       to_string(input_.partition()), input_.end_offset(), committed_offset_);
+  if (is_excused_) return {};
+  for (const auto& [key, stored] : actual_)
+    if (stored.timer_ms && *stored.timer_ms <= time_ms)
+      return fmt::format("the timer of key {:?} in {} has not fired", key,
+                         to_string(input_.partition()));
+  return outputs_.first_missing(partition_);
+}
+
+void StateChecker::note_snapshot_loss() {
+  may_lack_snapshots_ = true;
+  // The offset may expire, and the checksum with it.
+  if (context_.plan.expires_offsets) excuse();
+  if (!snapshots_.has_lost_records()) return;
+  for (const LogHistory::Entry& it : snapshots_.entries())
+    if (it.fate == Fate::aborted && it.lost_before == SIZE_MAX &&
+        it.marker_offset >= snapshots_.lost_from() && fencing::has_source(it.record))
+      context_.findings.broker_defect =
+          "aborted snapshots commit, as all replicas lost their marker";
+}
+
+void StateChecker::excuse() {
+  check_commits();
+  is_excused_ = true;
+  outputs_.excuse(partition_);
+}
+
+Table StateChecker::read_stored_state() const {
+  LogHistory log(snapshots_.partition());
+  log.update(context_.cluster);
+  const auto state = context_.cluster.partition(snapshot_topic, partition_, 0);
+  Table stored;
+  for (const LogHistory::Entry& it : log.entries())
+    if (it.fate == Fate::committed && it.record.offset >= state->log_start_offset)
+      apply_snapshot(stored, it.record);
+  return stored;
+}
+
+std::optional<bool> StateChecker::is_damaged() {
+  check_commits();
+  if (is_excused_ || !is_fully_seen(snapshots_) || checked_ < snapshots_.commits().size())
+    return std::nullopt;
+  may_lack_snapshots_ = may_lack_snapshots_ && read_stored_state() != actual_;
+  return may_lack_snapshots_;
 }
 
 void StateChecker::finish() {
   const auto batches =
-      protocol::open_batches(cluster_.replicated_batches(snapshots_.partition(), 0));
+      protocol::open_batches(context_.cluster.replicated_batches(snapshots_.partition(), 0));
   std::size_t kept = 0;
   for (const protocol::RecordBatchView& it : *batches)
     if (!it.header().is_control_batch()) kept += static_cast<std::size_t>(it.header().record_count);
-  findings_.reach("cluster: snapshots compacted",
-                  kept < snapshots_.entries().size() && !snapshots_.has_lost_records());
-  if (!input_.has_lost_records() && !snapshots_.has_lost_records()) return;
+  Findings& findings = context_.findings;
+  findings.reach("cluster: snapshots compacted",
+                 kept < snapshots_.entries().size() && !snapshots_.has_lost_records() &&
+                     !has_fault(context_.plan, FaultKind::retention));
+  if (!input_.has_lost_records() && !(is_excused_ && snapshots_.has_lost_records())) return;
+  if (context_.plan.has_timers) return;
   Table folded;
-  Table stored;
   for (std::size_t i = 0; i < input_.entries().size(); ++i)
-    if (counts(i, input_.entries().size())) fold_into(folded, input_.entries()[i].record);
-  for (const LogHistory::Entry& it : snapshots_.entries())
-    if (it.fate == Fate::committed && it.lost_before == SIZE_MAX) apply_snapshot(stored, it.record);
-  if (folded == stored) return;
-  findings_.permitted.insert(input_.has_lost_records()
-                                 ? "the state keeps the effect of input that all replicas lost"
-                                 : "the state lacks snapshots that all replicas lost");
+    if (counts(i, input_.entries().size()) && !is_bad(input_.entries()[i].record))
+      reference_.fold(folded, input_.entries()[i].record, 0).apply_to(folded);
+  if (folded == read_stored_state()) return;
+  findings.permitted.insert(input_.has_lost_records()
+                                ? "the state keeps the effect of input that all replicas lost"
+                                : "the state lacks snapshots that all replicas lost");
 }
 
 }  // namespace fencepost::simulation

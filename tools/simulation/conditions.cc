@@ -1,0 +1,129 @@
+#include "tools/simulation/conditions.h"
+
+#include <array>
+
+#include "tools/simulation/dice.h"
+
+namespace fencepost::simulation {
+
+namespace {
+
+using fencing::BadRecordPolicy;
+
+Fault& add_fault(Dice& dice, Plan& plan, FaultKind kind, int start_min_ms, int start_max_ms) {
+  const int number = plan.faults.back().number + 1;
+  Fault& fault = plan.faults.emplace_back();
+  fault.number = number;
+  fault.kind = kind;
+  fault.start = milliseconds(dice.between(start_min_ms, start_max_ms));
+  fault.partition = {input_topic, dice.between(0, plan.partitions - 1)};
+  return fault;
+}
+
+void add_size_limits(Plan& plan) {
+  Dice dice(plan.seed, "size limits");
+  // A throttled client waits for longer than such a plan keeps its transactional id.
+  const bool has_producer_quota = dice.one_in(20) && !plan.expires_ids;
+  const bool has_consumer_quota = dice.one_in(25) && !plan.expires_ids;
+  plan.has_quotas = has_producer_quota || has_consumer_quota;
+  plan.has_small_messages = dice.one_in(8);
+  if (has_producer_quota) add_fault(dice, plan, FaultKind::producer_quota, 0, 2'000);
+  if (has_consumer_quota) add_fault(dice, plan, FaultKind::consumer_quota, 0, 2'000);
+  // Under a quota, the backlog takes twice the transaction timeout to write.
+  if (has_size_limits(plan))
+    add_fault(dice, plan, FaultKind::backlog, 2'000, 12'000).count = plan.has_quotas ? 130 : 8;
+}
+
+void add_bad_records(Plan& plan) {
+  Dice dice(plan.seed, "bad records");
+  if (!dice.one_in(plan.has_small_messages ? 2 : 10)) return;
+  plan.on_bad_record = dice.pick(std::array{BadRecordPolicy::stop, BadRecordPolicy::pause,
+                                            BadRecordPolicy::skip, BadRecordPolicy::dead_letter});
+  for (int count = dice.between(1, 3); count > 0; --count) {
+    BadRecord kind = BadRecord::throws;
+    if (plan.has_small_messages && !dice.one_in(4))
+      kind = plan.has_output && dice.one_in(2) ? BadRecord::large_output : BadRecord::large_state;
+    add_fault(dice, plan, FaultKind::bad_record, 0, 12'000).bad_record = kind;
+  }
+  if (plan.has_timers && plan.on_bad_record >= BadRecordPolicy::skip)
+    add_fault(dice, plan, FaultKind::bad_timer, 0, 12'000).bad_record = BadRecord::timer_throws;
+}
+
+void add_commit_hook(Plan& plan) {
+  Dice dice(plan.seed, "commit hook");
+  if (!dice.one_in(12)) return;
+  // Each failure drops the fetched input. Under a consumer quota, that would leave a backlog too
+  // little bandwidth to be folded within a run.
+  const bool is_flaky = dice.one_in(2) && !has_fault(plan, FaultKind::consumer_quota);
+  add_fault(dice, plan, is_flaky ? FaultKind::flaky_hook : FaultKind::failing_hook, 0, 10'000);
+}
+
+void add_partition(Plan& plan) {
+  Dice dice(plan.seed, "added partition");
+  if (!dice.one_in(15)) return;
+  plan.adds_partition = true;
+  if (dice.one_in(2)) plan.on_added_partitions = fencing::AddedPartitions::refuse;
+  const Duration delay = milliseconds(dice.pick(std::array{0, 4'000}));
+  add_fault(dice, plan, FaultKind::add_partition, 2'000, 12'000).duration = delay;
+}
+
+void add_snapshot_loss(Plan& plan) {
+  Dice dice(plan.seed, "lost snapshots");
+  if (!dice.one_in(12)) return;
+  const FaultKind kind = dice.pick(
+      std::array{FaultKind::retention, FaultKind::stray_tombstone, FaultKind::stray_tombstone});
+  Fault& fault = add_fault(dice, plan, kind, 2'000, 14'000);
+  fault.partition.topic = snapshot_topic;
+  if (kind == FaultKind::retention) fault.duration = milliseconds(dice.between(1'000, 3'000));
+}
+
+Epilogue draw_epilogue(const Plan& plan) {
+  Dice dice(plan.seed, "epilogue");
+  const bool may_be_blocked =
+      has_fault(plan, FaultKind::bad_record) || has_fault(plan, FaultKind::failing_hook);
+  if (dice.one_in(30) && !plan.expires_offsets && !plan.expires_ids && !may_be_blocked)
+    return Epilogue::idleness;
+  if (dice.one_in(100)) return Epilogue::no_coordinator;
+  if (dice.one_in(100)) return Epilogue::blocked_recovery;
+  const bool has_cause = plan.adds_partition || has_fault(plan, FaultKind::lose_snapshot_tail) ||
+                         has_fault(plan, FaultKind::retention) ||
+                         has_fault(plan, FaultKind::stray_tombstone);
+  return has_cause || dice.one_in(15) ? Epilogue::restart : Epilogue::none;
+}
+
+}  // namespace
+
+void add_conditions(Plan& plan, const Workload& workload) {
+  // Once input that was folded is gone, the order of records and timers has no reference.
+  if (workload.context_fold)
+    std::erase_if(plan.faults,
+                  [](const Fault& it) { return it.kind == FaultKind::lose_input_tail; });
+  const bool loses_input = has_fault(plan, FaultKind::lose_input_tail);
+  Dice dice(plan.seed, "output");
+  plan.has_output = dice.one_in(4);
+  plan.has_timers = plan.has_output && dice.one_in(2) && !loses_input;
+  if (workload.context_fold) plan.has_output = plan.has_timers = true;
+  if (plan.has_output) {
+    plan.output_topics = {workload.output_topics.begin(), workload.output_topics.end()};
+    plan.output_topics.insert(output_topic);
+  }
+  add_size_limits(plan);
+  add_commit_hook(plan);
+  if (!loses_input) add_bad_records(plan);
+  // An expired offset takes the checksum and the partition count with it.
+  if (!plan.expires_offsets) {
+    add_partition(plan);
+    add_snapshot_loss(plan);
+  }
+  plan.epilogue = draw_epilogue(plan);
+}
+
+void remove_size_limits(Plan& plan) {
+  plan.has_quotas = plan.has_small_messages = false;
+  std::erase_if(plan.faults, [](const Fault& it) {
+    return it.kind == FaultKind::producer_quota || it.kind == FaultKind::consumer_quota ||
+           it.bad_record == BadRecord::large_state || it.bad_record == BadRecord::large_output;
+  });
+}
+
+}  // namespace fencepost::simulation
