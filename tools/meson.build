@@ -54,8 +54,8 @@ subdir('course/engine')
 subdir('course')
 
 torture_parts = declare_dependency(dependencies: [fencing_example, process],
-  link_with: static_library('torture_parts', 'torture/claims.cc', 'torture/worker_process.cc',
-    dependencies: [fencing_example]))
+  link_with: static_library('torture_parts', 'torture/claims.cc', 'torture/output_claims.cc',
+    'torture/worker_process.cc', dependencies: [fencing_example, dependency('fmt')]))
 
 subdir('check')
 
@@ -113,6 +113,7 @@ tools_sources += files(
   'txn/running.cc',
   'txn/summaries.cc',
   'torture/options.cc',
+  'torture/quota.cc',
   'torture/simulated.cc',
   'commands/labs.cc',
 )

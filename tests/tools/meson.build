@@ -20,6 +20,7 @@ tools_tests = files(
   'scenario/values_test.cc',
   'tables_test.cc',
   'torture_claims_test.cc',
+  'torture_output_claims_test.cc',
   'vocabulary_test.cc',
   'worker_process_test.cc',
   'wire/decode_test.cc',

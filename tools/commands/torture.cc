@@ -21,6 +21,7 @@
 #include "tools/faults/proxy.h"
 #include "tools/scenario/parse/values.h"
 #include "tools/torture/options.h"
+#include "tools/torture/quota.h"
 #include "tools/torture/topics.h"
 #include "tools/torture/worker_process.h"
 
@@ -234,12 +235,17 @@ Task<void> make_topics(ClusterCommand* command, TortureTopics topics) {
   Result<void> reached = co_await command->wait_for_broker();
   if (!reached) co_return reached.error();
   std::vector<std::string> names(1, topics.input);
+  if (!topics.output.empty()) names.push_back(topics.output);
   Result<void> made =
       co_await create_topics(command->cluster(), names, topics.partitions, topics.replicas);
   if (!made) co_return made;
-  names.front() = topics.snapshots;
+  names.assign(1, topics.snapshots);
   co_return co_await create_topics(command->cluster(), names, topics.partitions, topics.replicas,
                                    true);
+}
+
+bool runs_sessions(const TortureOptions& options) {
+  return options.has_output && !options.program.empty();
 }
 
 // The last word is a worker's that has all partitions and all events: after the sessions of the
@@ -252,6 +258,8 @@ asio::awaitable<void> settle(Torture* torture) {
   while (!torture->is_interrupted && torture->clock().now() < deadline) {
     const bool is_done =
         co_await is_read_to_end(torture->command.cluster(), torture->topics, should_stop);
+    // The last sessions close by their timers.
+    if (is_done && runs_sessions(torture->options)) co_await torture->wait(2 * session_gap);
     if (is_done) co_return;
     co_await torture->wait(std::chrono::seconds(1));
   }
@@ -280,6 +288,31 @@ Task<Duration> consumer_session_timeout(client::ClusterClient& cluster) {
   co_return Error{ErrorKind::refused, "the brokers have no " + key};
 }
 
+// Adds what is broken to torture->broken, and returns how much it has read.
+Task<std::string> check_topics(Torture* torture, bool is_settled) {
+  const bool has_sessions = runs_sessions(torture->options);
+  const auto note = [torture](const std::vector<std::string>& claims) {
+    torture->broken.insert(torture->broken.end(), claims.begin(), claims.end());
+  };
+  std::vector<SeenPartition> partitions;
+  std::size_t snapshots = 0;
+  for (int i = 0; i < torture->topics.partitions; ++i) {
+    Result<SeenPartition> seen =
+        co_await read_partition(torture->command.cluster(), torture->topics, i);
+    if (!seen) co_return seen.error();
+    seen->is_settled = is_settled;
+    snapshots += seen->snapshots.size();
+    note(has_sessions ? broken_progress(*seen) : broken_claims(*seen));
+    if (torture->options.has_output) partitions.push_back(std::move(*seen));
+  }
+  if (!torture->options.has_output) co_return fmt::format("{} snapshots", snapshots);
+  const Result<std::vector<SeenOutput>> output =
+      co_await read_output(torture->command.cluster(), torture->topics);
+  if (!output) co_return output.error();
+  note((has_sessions ? broken_session_output : broken_tally_output)(partitions, *output));
+  co_return fmt::format("{} snapshots, {} output records", snapshots, output->size());
+}
+
 // What is broken is in torture->broken.
 Task<void> run_torture(Torture* torture) {
   if (torture->options.protocol == "consumer") {
@@ -299,18 +332,23 @@ Task<void> run_torture(Torture* torture) {
   const bool is_settled = !torture->is_interrupted;
   co_await end_workers(*torture, begin);
   if (torture->failure.has_value()) co_return *torture->failure;
-  std::int64_t snapshots = 0;
-  for (int i = 0; i < torture->topics.partitions; ++i) {
-    Result<SeenPartition> seen =
-        co_await read_partition(torture->command.cluster(), torture->topics, i);
-    if (!seen) co_return seen.error();
-    seen->is_settled = is_settled;
-    snapshots += static_cast<std::int64_t>(seen->snapshots.size());
-    for (std::string& claim : broken_claims(*seen)) torture->broken.push_back(std::move(claim));
-  }
-  say(fmt::format("{} strikes, {} events, {} snapshots", strikes, torture->produced->value(),
-                  snapshots));
+  const Result<std::string> checked = co_await check_topics(torture, is_settled);
+  if (!checked) co_return checked.error();
+  say(fmt::format("{} strikes, {} events, {}", strikes, torture->produced->value(), *checked));
   co_return Result<void>();
+}
+
+// The quota is that of the workers' own client id, so it does not slow the checks down.
+Task<void> run_under_quota(Torture* torture) {
+  const std::int64_t rate = torture->options.quota_bytes_per_second;
+  if (rate == 0) co_return co_await run_torture(torture);
+  client::ClusterClient& cluster = torture->command.cluster();
+  const Result<void> set = co_await set_quota(cluster, torture->topics.group, rate);
+  if (!set) co_return set;
+  const Result<void> ended = co_await run_torture(torture);
+  const Result<void> removed = co_await set_quota(cluster, torture->topics.group, std::nullopt);
+  if (!removed) say("the quota was not removed: " + removed.error().text);
+  co_return ended;
 }
 
 // Each behind a proxy of its own; none runs yet.
@@ -356,6 +394,7 @@ int run(const TortureOptions& options) {
   if (failure)
     return report_error("torture", Error{ErrorKind::io, "cannot make " + folder.string()});
   TortureTopics topics{name + "-in", name + "-state", name, options.partitions, options.replicas};
+  if (options.has_output) topics.output = name + "-out";
   Torture torture{options, **command, topics, *duration, Random(options.seed, "plan"),
                   {},      {},        {},     false,     false,
                   false,   {},        {},     {}};
@@ -368,7 +407,7 @@ int run(const TortureOptions& options) {
   say(fmt::format("topics {} and {}, logs of the workers in {}", topics.input, topics.snapshots,
                   folder.string()));
   std::optional<Result<void>> ended =
-      (*command)->run_to_end(run_torture(&torture), [&torture] { interrupt(torture); });
+      (*command)->run_to_end(run_under_quota(&torture), [&torture] { interrupt(torture); });
   if (!ended) return exit_unreachable;
   if (!ended->ok()) return report_error("torture", ended->error());
   return report(torture.broken);
@@ -415,9 +454,16 @@ void add_torture(CLI::App& app, int& exit_code) {
   torture->add_option("--logs", options->log_folder, "Folder for the workers' logs");
   torture
       ->add_option("--program", options->program,
-                   "Run this build of fencing/example/service.cc instead of `fencepost worker`")
+                   "Run this build of fencing/example/service.cc instead of `fencepost worker`; "
+                   "with --output, of sessions.cc")
       ->check(CLI::ExistingFile)
       ->excludes("--fence", "--command-config");
+  torture->add_flag("--output", options->has_output,
+                    "Give the workers an output topic, and check that too");
+  torture
+      ->add_option("--quota", options->quota_bytes_per_second,
+                   "Producer and consumer quota that the workers share, in bytes per second")
+      ->check(CLI::Range(1000, 1'000'000'000));
   options->simulated.add_to(*torture);
   torture->callback([options, &exit_code] { exit_code = run(*options); });
 }

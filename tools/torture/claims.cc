@@ -83,6 +83,12 @@ std::vector<std::string> broken_claims(const SeenPartition& partition) {
                      std::to_string(event.offset) + " of key " + event.key +
                      " is in no snapshot that survives");
   }
+  for (std::string& claim : broken_progress(partition)) broken.push_back(std::move(claim));
+  return broken;
+}
+
+std::vector<std::string> broken_progress(const SeenPartition& partition) {
+  std::vector<std::string> broken;
   const std::int64_t end = partition.events.empty() ? 0 : partition.events.back().offset + 1;
   if (partition.is_settled && partition.committed_offset < end)
     broken.push_back("in-" + std::to_string(partition.index) + ": the events end at " +

@@ -15,6 +15,7 @@ struct SeenEvent {
   std::string key;
   std::string value;
   std::int32_t leader_epoch = -1;
+  std::int64_t timestamp = 0;
 };
 
 struct SeenSnapshot {
@@ -40,5 +41,7 @@ struct SeenPartition {
 //   the committed offset does not lead the snapshots: each event below it is in one
 //   when it is settled, the committed offset is behind the last event
 std::vector<std::string> broken_claims(const SeenPartition& partition);
+// Only the last of them, which holds for any fold.
+std::vector<std::string> broken_progress(const SeenPartition& partition);
 
 }  // namespace fencepost::tools

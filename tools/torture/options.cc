@@ -18,9 +18,11 @@ std::vector<std::string> worker_arguments(const TortureOptions& options,
                    "max.poll.interval.ms=60000", "transaction.timeout.ms=10000",
                    "transactional.id.prefix=" + topics.group});
   fencing::add_protocol_settings(options.protocol, settings);
+  if (options.quota_bytes_per_second > 0) settings.push_back("client.id=" + topics.group);
   if (!options.program.empty()) {
     settings.insert(settings.begin(),
                     {options.program, topics.input, topics.snapshots, "group.id=" + topics.group});
+    if (options.has_output) settings.insert(settings.begin() + 3, topics.output);
     return settings;
   }
   std::vector<std::string> arguments{"fencepost", "worker", "--group", topics.group};
@@ -29,6 +31,7 @@ std::vector<std::string> worker_arguments(const TortureOptions& options,
   };
   add("--input", topics.input);
   add("--snapshots", topics.snapshots);
+  add("--output", topics.output);
   add("--fence", options.fence);
   add("--commit-interval", "500ms");
   add("--parent", std::to_string(getpid()));

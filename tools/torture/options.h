@@ -25,6 +25,8 @@ struct TortureOptions {
   int events_per_second = 200;
   std::string program;  // empty: `fencepost worker`
   SimulatedTorture simulated;
+  bool has_output = false;                  // a program is then the sessions example
+  std::int64_t quota_bytes_per_second = 0;  // 0: none
 };
 
 constexpr Duration classic_session_timeout = std::chrono::seconds(6);

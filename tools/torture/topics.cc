@@ -1,6 +1,7 @@
 #include "tools/torture/topics.h"
 
 #include "client/partition_reader.h"
+#include "client/producer/partitioner.h"
 #include "client/routing/explained.h"
 #include "fencing/partition_owner.h"
 
@@ -70,7 +71,10 @@ Task<std::int64_t> produce_events(client::ClusterClient& cluster, asio::any_io_e
       record.timestamp = protocol::no_timestamp;
       record.key = SharedBytes::copy_of(std::string_view(key));
       record.value = SharedBytes::copy_of(std::string_view(value));
-      producer.append({topics.input, static_cast<std::int32_t>(partition)}, std::move(record));
+      producer.append(
+          {topics.input, topics.output.empty() ? static_cast<std::int32_t>(partition)
+                                               : client::partition_of_key(key, topics.partitions)},
+          std::move(record));
     }
     outcome = co_await producer.flush();
     if (outcome.ok()) acknowledged += count;
@@ -112,7 +116,8 @@ Task<SeenPartition> read_partition(client::ClusterClient& cluster, TortureTopics
   Result<std::vector<protocol::Record>> events = co_await read_all(cluster, input);
   if (!events) co_return events.error();
   for (const protocol::Record& it : *events)
-    seen.events.push_back({it.offset, text_of(it.key), text_of(it.value), it.leader_epoch});
+    seen.events.push_back(
+        {it.offset, text_of(it.key), text_of(it.value), it.leader_epoch, it.timestamp});
   const TopicPartition state{topics.snapshots, partition};
   Result<std::vector<protocol::Record>> snapshots = co_await read_all(cluster, state);
   if (!snapshots) co_return snapshots.error();
@@ -122,6 +127,18 @@ Task<SeenPartition> read_partition(client::ClusterClient& cluster, TortureTopics
         {it.offset, text_of(it.key), text_of(it.value), source ? source->offset : -1});
   }
   co_return seen;
+}
+
+Task<std::vector<SeenOutput>> read_output(client::ClusterClient& cluster, TortureTopics topics) {
+  std::vector<SeenOutput> output;
+  for (int index = 0; index < topics.partitions; ++index) {
+    const TopicPartition partition{topics.output, index};
+    const Result<std::vector<protocol::Record>> records = co_await read_all(cluster, partition);
+    if (!records) co_return records.error();
+    for (const protocol::Record& it : *records)
+      output.push_back({index, it.offset, text_of(it.key), text_of(it.value), it.timestamp});
+  }
+  co_return output;
 }
 
 }  // namespace fencepost::tools

@@ -8,7 +8,7 @@
 
 #include "client/cluster_client.h"
 #include "client/transactional_producer.h"
-#include "tools/torture/claims.h"
+#include "tools/torture/output_claims.h"
 
 namespace fencepost::tools {
 
@@ -18,6 +18,7 @@ struct TortureTopics {
   std::string group;
   int partitions = 4;
   int replicas = 1;
+  std::string output = {};  // empty: none. With one, each key's events go to one partition
 };
 
 // Events for random keys, so many times a second, until `should_stop`; how many were acknowledged.
@@ -31,5 +32,8 @@ asio::awaitable<bool> is_read_to_end(client::ClusterClient& cluster, TortureTopi
 // Everything that is committed, and the group's offset. Waits for open transactions.
 client::Task<SeenPartition> read_partition(client::ClusterClient& cluster, TortureTopics topics,
                                            int partition);
+// All committed records of the output topic, partition by partition.
+client::Task<std::vector<SeenOutput>> read_output(client::ClusterClient& cluster,
+                                                  TortureTopics topics);
 
 }  // namespace fencepost::tools
