@@ -103,9 +103,8 @@ def waits_for_a_late_broker(fencepost):
     with socket.socket() as placeholder:
         placeholder.bind(("127.0.0.1", 0))
         port = placeholder.getsockname()[1]
-        gives_up = subprocess.run(
-            worker_command(fencepost, port, "--timeout", "300ms"), capture_output=True, text=True
-        )
+        command = worker_command(fencepost, port, "--timeout", "300ms")
+        gives_up = subprocess.run(command, capture_output=True, text=True, check=False)
         assert gives_up.returncode != 0 and "cannot connect" in gives_up.stderr, gives_up
         worker = Worker(fencepost, port, "--timeout", "120s")
         worker.read_until("waiting up to")
@@ -140,7 +139,7 @@ def wrong_options_are_named(fencepost):
         (["--recovery-timeout", "0s"], "recovery timeout"),
     ]:
         command = worker_command(fencepost, cluster.address[1], *flags)
-        result = subprocess.run(command, capture_output=True, text=True, timeout=60)
+        result = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
         assert result.returncode != 0 and words in result.stderr, result
 
 
