@@ -33,7 +33,7 @@ PartitionRecovery::PartitionRecovery(PartitionTaskOptions& options, TaskServices
   recovery.on_progress = [this](const RecoveryProgress& it) { note_progress(it); };
   recovery.on_record = nullptr;
   recovery.on_record_view = [this](const protocol::Record& snapshot) {
-    state_.table.restore(snapshot);
+    state_.table.queue_restore(snapshot);
     ++restored_;
   };
 }
@@ -86,6 +86,7 @@ std::optional<Error> PartitionRecovery::timeout_error() const {
 
 client::Task<std::optional<TakenOver>> PartitionRecovery::attempt(StateStore& store) {
   Result<TakenOver> taken = co_await store.take_over();
+  state_.table.finish_restore();
   services_.counters.restored += std::exchange(restored_, 0);
   if (!taken && (!is_incremental_ || is_retriable(taken.error()))) co_return taken.error();
   Verdict verdict;

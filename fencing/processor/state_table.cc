@@ -5,6 +5,8 @@
 #include <tsl/robin_set.h>
 #include <xxhash.h>
 #include <algorithm>
+#include <span>
+#include <utility>
 
 #include "fencing/processor/byte_arena.h"
 #include "protocol/base/text.h"
@@ -22,6 +24,9 @@ struct StateTable::Entry {
 };
 
 namespace {
+
+constexpr std::size_t restore_group_size = 64;
+constexpr std::size_t queued_bytes_max = 1024;  // a larger snapshot ends its group
 
 std::uint64_t hash_of_key(std::string_view key) {
   return XXH3_64bits(key.data(), key.size());
@@ -47,9 +52,11 @@ class StateTable::Entries {
   struct Hash {
     std::size_t operator()(const auto& it) const { return narrow(hash_of_key(key_of(it))); }
   };
+  struct AnyKey {};
   struct Equal {
     using is_transparent = void;  // NOLINT(readability-identifier-naming): the standard's name
 
+    bool operator()(const std::unique_ptr<Entry>&, AnyKey) const { return true; }
     bool operator()(const auto& one, const auto& other) const {
       return key_of(one) == key_of(other);
     }
@@ -62,6 +69,14 @@ class StateTable::Entries {
   [[nodiscard]] Entry* find(std::string_view key, std::uint64_t key_hash) const {
     const auto found = set_.find(key, narrow(key_hash));
     return found == set_.end() ? nullptr : found->get();
+  }
+  // The set stores the hashes, so this reads no entry, and the processor does not wait for one.
+  void prefetch(std::uint64_t key_hash) const {
+    const auto found = set_.find(AnyKey(), narrow(key_hash));
+    if (found == set_.end()) return;
+    asm volatile("");  // GCC drops the call of a function that only prefetches
+    __builtin_prefetch(found->get());
+    __builtin_prefetch(&(*found)->is_removed);
   }
   Entry& add(std::string_view key) {
     return **set_.insert(std::make_unique<Entry>(Entry{std::string(key)})).first;
@@ -99,31 +114,57 @@ void StateTable::set_timer(Entry& entry, std::int64_t timer_ms) {
 }
 
 void StateTable::restore(const protocol::Record& snapshot) {
-  bool has_header = false;
-  std::int64_t timer_ms = no_timer;
+  queue_restore(snapshot);
+  finish_restore();
+}
+
+void StateTable::queue_restore(const protocol::Record& snapshot) {
+  if (queued_ == queue_.size()) queue_.emplace_back();
+  Restored& next = queue_[queued_++];
+  next.key = snapshot.key ? snapshot.key->text() : std::string_view();
+  next.value = snapshot.value ? snapshot.value->text() : std::string_view();
+  next.key_hash = hash_of_key(next.key);
+  next.timer_ms = no_timer;
+  next.is_tombstone = !snapshot.value;
+  next.has_source = false;
   for (const protocol::RecordHeader& header : snapshot.headers) {
     if (header.key == source_header_name)
-      has_header = true;
+      next.has_source = true;
     else if (header.key == timer_header_name)
-      timer_ms = number_in(header);
+      next.timer_ms = number_in(header);
     else if (header.key == flush_header_name)
       restored_flush_number_ = std::max(restored_flush_number_, number_in(header));
   }
-  const Slot slot = find(snapshot.key ? snapshot.key->text() : std::string_view());
-  if (!headerless_.empty()) headerless_.erase(std::string(slot.key));
-  if (slot.entry == nullptr && !snapshot.value) return;
-  Entry& entry = slot.entry != nullptr ? *slot.entry : entries_->add(slot.key);
-  count_out(entry, slot.key_hash);
-  set_timer(entry, snapshot.value ? timer_ms : no_timer);
-  if (!snapshot.value) return entries_->erase(entry);
-  const std::string_view value = snapshot.value->text();
-  if (value.size() == entry.value.size())
-    std::ranges::copy(value, entry.value.begin());
+  if (queued_ == restore_group_size || next.key.size() + next.value.size() > queued_bytes_max)
+    apply_queued();
+}
+
+void StateTable::finish_restore() {
+  apply_queued();
+  queue_.clear();
+}
+
+void StateTable::apply_queued() {
+  const std::span<const Restored> group(queue_.data(), std::exchange(queued_, 0));
+  for (const Restored& snapshot : group) entries_->prefetch(snapshot.key_hash);
+  for (const Restored& snapshot : group) apply_restored(snapshot);
+}
+
+void StateTable::apply_restored(const Restored& snapshot) {
+  Entry* const found = entries_->find(snapshot.key, snapshot.key_hash);
+  if (!headerless_.empty()) headerless_.erase(snapshot.key);
+  if (found == nullptr && snapshot.is_tombstone) return;
+  Entry& entry = found != nullptr ? *found : entries_->add(snapshot.key);
+  count_out(entry, snapshot.key_hash);
+  set_timer(entry, snapshot.is_tombstone ? no_timer : snapshot.timer_ms);
+  if (snapshot.is_tombstone) return entries_->erase(entry);
+  if (snapshot.value.size() == entry.value.size())
+    std::ranges::copy(snapshot.value, entry.value.begin());
   else
-    std::string(value).swap(entry.value);  // assignment would keep spare capacity
+    std::string(snapshot.value).swap(entry.value);  // assignment would keep spare capacity
   entry.is_removed = false;
-  count_in(entry, slot.key_hash);
-  if (!has_header) headerless_.emplace(slot.key, -1);
+  count_in(entry, snapshot.key_hash);
+  if (!snapshot.has_source) headerless_.emplace(snapshot.key, -1);
 }
 
 std::optional<std::string> StateTable::adopt_headerless(const SourceInValue& source_in_value,
@@ -139,6 +180,7 @@ std::optional<std::string> StateTable::adopt_headerless(const SourceInValue& sou
 }
 
 void StateTable::clear() {
+  queued_ = 0;
   changes_.clear();
   changed_bytes_ = 0;
   timers_.clear();

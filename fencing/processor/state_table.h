@@ -38,6 +38,10 @@ class StateTable {
 
   // Applies one recovered snapshot or tombstone. No key may be changed.
   void restore(const protocol::Record& snapshot);
+  // The same for a long run of snapshots, and faster: it applies them in groups, whose cache misses
+  // overlap. Until finish_restore(), the table may lack the last ones.
+  void queue_restore(const protocol::Record& snapshot);
+  void finish_restore();
   // Ends a recovery. A snapshot without the source header may be ahead of the committed offset, so
   // its position is read from its value; after the input was recreated, it is rewritten instead.
   // Returns the first key whose value `source_in_value` cannot read.
@@ -89,6 +93,17 @@ class StateTable {
     std::int64_t flushed_timer_ms = no_timer;
   };
 
+  struct Restored {
+    std::string key;
+    std::string value;
+    std::uint64_t key_hash = 0;
+    std::int64_t timer_ms = no_timer;
+    bool is_tombstone = false;
+    bool has_source = false;
+  };
+
+  void apply_queued();
+  void apply_restored(const Restored& snapshot);
   void count_in(const Entry& entry, std::uint64_t key_hash);
   void count_out(const Entry& entry, std::uint64_t key_hash);
   void set_timer(Entry& entry, std::int64_t timer_ms);
@@ -103,6 +118,8 @@ class StateTable {
   std::set<std::pair<std::int64_t, std::string_view>> timers_;    // the keys are those of entries
   std::map<std::string, InputPosition, std::less<>> headerless_;  // with their last record
   std::int64_t restored_flush_number_ = 0;
+  std::vector<Restored> queue_;  // reused; the first queued_ are waiting
+  std::size_t queued_ = 0;
 };
 
 }  // namespace fencepost::fencing

@@ -22,7 +22,8 @@ TEST_CASE("A table equals what its flushes restore, and its checksum does too", 
     if (random.below(10) > 0) continue;
     if (random.below(2) == 0) {
       for (const protocol::NewRecord& it : table.changes(Uuid()))
-        restored.restore({.key = it.key, .value = it.value, .headers = it.headers});
+        restored.queue_restore({.key = it.key, .value = it.value, .headers = it.headers});
+      restored.finish_restore();
       table.mark_flushed();
       REQUIRE(table.copy() == expected);
     } else {
