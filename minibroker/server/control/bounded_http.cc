@@ -77,8 +77,19 @@ class BudgetedServer final : public httplib::Server {
     const auto serve = [this](httplib::Stream& inner) {
       BudgetedStream stream(inner);
       bool is_closed = false;
-      return process_request(stream, true, is_closed,
-                             [&stream](httplib::Request&) { stream.begin_body(); });
+      const auto after_head = [&stream](httplib::Request&) { stream.begin_body(); };
+#ifdef FENCEPOST_HTTP_TAKES_ADDRESSES
+      std::string remote_ip;
+      std::string local_ip;
+      int remote_port = 0;
+      int local_port = 0;
+      inner.get_remote_ip_and_port(remote_ip, remote_port);
+      inner.get_local_ip_and_port(local_ip, local_port);
+      return process_request(stream, remote_ip, remote_port, local_ip, local_port, true, is_closed,
+                             after_head);
+#else
+      return process_request(stream, true, is_closed, after_head);
+#endif
     };
     const bool is_served = becomes_readable(socket, first_byte_timeout) &&
                            httplib::detail::process_client_socket(socket, read_timeout_sec_, 0,
