@@ -33,6 +33,15 @@ if get_option('unity') == 'on'
     language: 'cpp')
 endif
 
+# Most of the compile time goes to template instances, and each translation unit compiles its own
+# copy of those that it uses. So each library is one unit, and its private names must be unique.
+one_unit = ['unity_size=1000']
+is_release = get_option('optimization') == '3'
+hardly_optimised = one_unit + (is_release ? ['optimization=1'] : [])
+# Lets GCC inline the functions of a position-independent library. It is not for fencing/ and client/,
+# whose functions tests/long/mutants replaces at link time.
+inlined = is_clang ? [] : ['-fno-semantic-interposition']
+
 # tests/fuzz/run looks for what reaches new code here.
 fuzzed = is_clang and get_option('b_sanitize') != 'none' ? ['-fsanitize=fuzzer-no-link'] : []
 

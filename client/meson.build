@@ -83,7 +83,7 @@ client_sources += files(
   'routing/shared_metadata.cc',
 )
 
-client_lib = static_library('client', client_sources,
+client_lib = static_library('client', client_sources, override_options: one_unit,
   dependencies: [protocol, asio, dependency('cpp-httplib'), dependency('nlohmann_json'),
     dependency('re2')])
 client = declare_dependency(link_with: client_lib, dependencies: [protocol, asio])

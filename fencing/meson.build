@@ -26,7 +26,7 @@ fencing_lib = static_library('fencing', files(
   'processor/step_runner.cc',
   'processor/topic_watch.cc',
   'status.cc',
-), cpp_args: '-DXXH_INLINE_ALL',
+), cpp_args: '-DXXH_INLINE_ALL', override_options: one_unit,
   dependencies: [client, dependency('libxxhash').partial_dependency(compile_args: true)])
 fencing = declare_dependency(link_with: fencing_lib, dependencies: [client])
 
@@ -34,7 +34,7 @@ fencing = declare_dependency(link_with: fencing_lib, dependencies: [client])
 fencing_example_lib = static_library('fencing_example', files(
   'example/adapters.cc',
   'example/tally.cc',
-), dependencies: [fencing])
+), dependencies: [fencing], override_options: one_unit)
 fencing_example = declare_dependency(link_with: fencing_example_lib, dependencies: [fencing])
 
 fencing_installed = custom_target(output: 'libfencepost-fencing.a',

@@ -19,7 +19,9 @@ subdir('sim')
 
 # Patterns of subscriptions, and the hash that consumer groups keep of their topics.
 minibroker_dependencies = [protocol, dependency('re2'), dependency('libxxhash')]
+# With `inlined`, -O2 is enough for the benchmarks. This is the slowest unit to compile.
 minibroker_lib = static_library('minibroker', minibroker_sources,
-  dependencies: minibroker_dependencies)
+  dependencies: minibroker_dependencies, cpp_args: inlined,
+  override_options: one_unit + (is_release ? ['optimization=2'] : []))
 minibroker = declare_dependency(link_with: minibroker_lib, dependencies: [protocol])
 subdir('server')

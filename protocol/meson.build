@@ -26,7 +26,8 @@ protocol_sources = files(
   'writer.cc',
 )
 
-# One .cc per API key.
+# Constant tables, and the small functions that forward to the codec. One .cc per API key.
+table_sources = files('api.cc', 'catalog.cc')
 foreach message : [
   'add_offsets_to_txn',
   'add_partitions_to_txn',
@@ -84,28 +85,33 @@ foreach message : [
   'update_features',
   'write_txn_markers',
 ]
-  protocol_sources += files('messages/' + message + '.cc')
+  table_sources += files('messages/' + message + '.cc')
 endforeach
 
 foreach records : [
   'broker_registration_log',
-  'compression',
   'consumer_group_log',
   'consumer_protocol',
-  'control_batch',
   'control_records',
+  'controller_log',
   'group_log',
   'metadata_log',
+  'quorum_log',
+  'security_log',
+  'transaction_log',
+]
+  table_sources += files('records/' + records + '.cc')
+endforeach
+
+foreach records : [
+  'compression',
+  'control_batch',
   'record_batch',
   'record_batch_annotation',
   'record_batch_builder',
   'record_iterator',
-  'security_log',
   'segment_files',
   'snappy_frames',
-  'transaction_log',
-  'controller_log',
-  'quorum_log',
 ]
   protocol_sources += files('records/' + records + '.cc')
 endforeach
@@ -123,11 +129,10 @@ protocol_dependencies = [
   dependency('snappy'),
   dependency('zlib'),
 ]
-# These name every message: beside codec_walk.h they would compile all codecs a second time.
-message_tables = static_library('message_tables', 'api.cc', 'catalog.cc', include_directories: root,
-  override_options: 'unity=off', cpp_args: fuzzed, dependencies: protocol_dependencies)
+message_tables = static_library('message_tables', table_sources, include_directories: root,
+  override_options: hardly_optimised, cpp_args: fuzzed + inlined, dependencies: protocol_dependencies)
 
 protocol_lib = static_library('protocol', protocol_sources,
   objects: message_tables.extract_all_objects(recursive: false), include_directories: root,
-  cpp_args: fuzzed, dependencies: protocol_dependencies)
+  override_options: one_unit, cpp_args: fuzzed + inlined, dependencies: protocol_dependencies)
 protocol = declare_dependency(link_with: protocol_lib, include_directories: root)

@@ -1,8 +1,8 @@
 # The fencepost command; the program itself is at the root of the build.
 
-# A third of all there is to compile, and nothing that takes long itself: what explores spends its time
-# in the broker.
-hardly_optimised = get_option('optimization') == '3' ? ['optimization=1'] : []
+# The subfolders above simulation/ use the same templates, so they share three translation units:
+# scenario_sources, command_parts_sources, and tools_sources with the flags. They are hardly
+# optimised, because their time is spent in the broker and the client.
 
 subdir('process')
 subdir('cli')
@@ -10,7 +10,7 @@ subdir('faults')
 subdir('simulation')
 subdir('real_cluster')
 
-scenario_sources = files(
+scenario_sources = real_cluster_sources + files(
   'scenario/engine.cc',
   'scenario/parser.cc',
 )
@@ -21,16 +21,21 @@ subdir('scenario/report')
 subdir('scenario/properties')
 subdir('scenario/explore')
 subdir('scenario/kafka')
-scenario_dependencies = [minibroker_server, client, fencing, real_cluster, dependency('fmt'), dependency('yaml-cpp'),
-  dependency('nlohmann_json')]
+scenario_dependencies = [minibroker_server, client, fencing, real_cluster_dependencies,
+  dependency('fmt'), dependency('yaml-cpp'), dependency('nlohmann_json')]
 # The tables have names of their own for the types of arguments.
 verbs_lib = static_library('verbs', 'scenario/verbs/actor_verb_table.cc', 'scenario/verbs/verbs.cc',
   'scenario/verbs/operator_verb_table.cc', 'scenario/verbs/world_verb_table.cc', dependencies: scenario_dependencies)
-scenario_lib = static_library('scenario', scenario_sources, link_with: verbs_lib,
+scenario_lib = static_library('scenario', scenario_sources, link_with: verbs_lib, cpp_args: inlined,
   dependencies: scenario_dependencies, override_options: hardly_optimised)
 scenario = declare_dependency(link_with: scenario_lib, dependencies: scenario_dependencies)
 
-wire_sources = files(
+command_parts_sources = files(
+  'cli/cluster_command.cc',
+  'torture/claims.cc',
+  'torture/output_claims.cc',
+  'torture/worker_process.cc',
+  'txn/tables.cc',
   'wire/batch_json.cc',
   'wire/decode_bytes.cc',
   'wire/decode_file.cc',
@@ -43,34 +48,19 @@ wire_sources = files(
   'wire/file_name.cc',
   'wire/text_files.cc',
 )
-wire_dependencies = [cli]
-wire_lib = static_library('wire', wire_sources, dependencies: wire_dependencies)
-wire = declare_dependency(link_with: wire_lib, dependencies: wire_dependencies)
 
 subdir('scenario/page')
 subdir('scenario/labs')
 subdir('course/grade')
 subdir('course/engine')
 subdir('course')
-
-torture_parts = declare_dependency(dependencies: [fencing_example, process],
-  link_with: static_library('torture_parts', 'torture/claims.cc', 'torture/output_claims.cc',
-    'torture/worker_process.cc', dependencies: [fencing_example, dependency('fmt')]))
-
 subdir('check')
-
-conform_sources = files(
-  'cli/cluster_command.cc',
-)
 subdir('conform')
-conform_dependencies = [scenario, dependency('CLI11')]
-conform_lib = static_library('conform', conform_sources, dependencies: conform_dependencies,
-  override_options: hardly_optimised)
-conform = declare_dependency(link_with: conform_lib, dependencies: conform_dependencies)
-
-tables_dependencies = [cli, client]
-tables = declare_dependency(dependencies: tables_dependencies,
-  link_with: static_library('tables', 'txn/tables.cc', dependencies: tables_dependencies))
+command_parts_dependencies = [scenario, fencing_example, httplib, dependency('CLI11')]
+command_parts = declare_dependency(dependencies: command_parts_dependencies,
+  link_with: static_library('command_parts', command_parts_sources,
+    cpp_args: get_option('b_sanitize') == 'none' ? [] : '-DFENCEPOST_SANITIZED',
+    dependencies: command_parts_dependencies, override_options: hardly_optimised))
 
 tools_sources = []
 subdir('serve')
@@ -117,4 +107,4 @@ tools_sources += files(
   'torture/simulated.cc',
   'commands/labs.cc',
 )
-tools_dependencies = [check, client, fencing_example, torture_parts, minibroker_server, conform, course, grade_batch, labs, page, scenario, tables, wire, dependency('fmt'), dependency('CLI11')]
+tools_dependencies = [command_parts, labs, page]

@@ -11,8 +11,6 @@ namespace fencepost::client {
 
 namespace {
 
-using Phase = StreamState::Phase;
-
 constexpr Duration shutdown_grace = milliseconds(100);
 
 // Registers a poll with the fetcher for as long as it waits.
@@ -53,7 +51,7 @@ std::optional<Result<Fetched>> take_news(StreamState& stream) {
   if (stream.fetcher->is_stopped) return Error{ErrorKind::closed, "the fetcher was shut down"};
   if (stream.buffer.open()) return stream.buffer.status();
   if (const std::optional<Error>& error = stream.buffer.error()) {
-    stream.detach(Phase::suspended);
+    stream.detach(StreamState::Phase::suspended);
     return *error;
   }
   if (!stream.buffer.is_empty()) return std::nullopt;
@@ -74,9 +72,9 @@ Task<Fetched> poll_stream(std::shared_ptr<StreamState> stream, Instant deadline)
     if (!stream->buffer.is_empty()) {
       pending.queue_for_memory();
       until = std::min(until, fetcher.budget.overdrawn_until);
-    } else if (stream->phase == Phase::failed && now < stream->retry_at) {
+    } else if (stream->phase == StreamState::Phase::failed && now < stream->retry_at) {
       until = std::min(until, stream->retry_at);
-    } else if (stream->phase == Phase::failed) {
+    } else if (stream->phase == StreamState::Phase::failed) {
       stream->locate();
     } else if (stream->leader != nullptr) {
       stream->leader->note_demand(*stream);
@@ -132,11 +130,13 @@ void PartitionStream::seek(std::int64_t offset, std::int32_t leader_epoch) {
 void PartitionStream::expect_topic(const Uuid& topic_id) {
   if (topic_id == state_->cursor.leader().topic_id) return;
   state_->cursor.expect_topic(topic_id);
-  if (state_->phase == Phase::locating || state_->phase == Phase::attached) state_->locate();
+  if (state_->phase == StreamState::Phase::locating ||
+      state_->phase == StreamState::Phase::attached)
+    state_->locate();
 }
 
 void PartitionStream::suspend() {
-  state_->detach(Phase::suspended);
+  state_->detach(StreamState::Phase::suspended);
   state_->buffer.reset(position(), leader_epoch());
   state_->failure.reset();
   state_->failing_since.reset();

@@ -1,7 +1,12 @@
 # The TCP front door; the only part of the broker that does I/O.
 httplib = dependency('cpp-httplib')
-# control/bounded_http.cc overrides parts of the library that later versions declare differently.
-httplib_args = httplib.version().version_compare('<0.15') ? ['-DFENCEPOST_WRAPS_HTTP_STREAM'] : []
+# control/bounded_http.cc overrides parts of the library that other versions declare differently.
+httplib_args = []
+if httplib.version().version_compare('<0.15')
+  httplib_args = ['-DFENCEPOST_WRAPS_HTTP_STREAM']
+elif httplib.version() == '0.18.7'
+  httplib_args = ['-DFENCEPOST_WRAPS_HTTP_STREAM', '-DFENCEPOST_HTTP_TAKES_ADDRESSES']
+endif
 minibroker_server_lib = static_library('minibroker_server', files(
     'addresses.cc',
     'connection.cc',
@@ -32,7 +37,7 @@ minibroker_server_lib = static_library('minibroker_server', files(
     'cluster_control.cc',
     'loop_calls.cc',
   ),
-  cpp_args: httplib_args,
+  cpp_args: httplib_args + inlined, override_options: one_unit,
   dependencies: [minibroker, asio, httplib, dependency('nlohmann_json')])
 minibroker_server = declare_dependency(link_with: minibroker_server_lib,
   dependencies: [minibroker, asio])

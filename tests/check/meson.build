@@ -1,6 +1,6 @@
 # `fencepost check`: its parts, then the command. tests/long/check has the complete checks.
 test('check parts', executable('check_test', 'judge_test.cc', 'plan_test.cc',
-  override_options: unoptimised, link_with: test_main, dependencies: [check, catch2]))
+  override_options: unoptimised, link_with: test_main, dependencies: [command_parts, catch2]))
 # All cases side by side are too slow under the sanitizers.
 check_cases = get_option('b_sanitize') == 'none' ? [] : ['usage', 'never_connected', 'fence']
 test('check command', find_program('command.py'), args: [fencepost, check_cases], timeout: 400,

@@ -35,13 +35,13 @@ subdir('kafka')
 
 test('tools', executable('tools_test', tools_tests, override_options: unoptimised,
   cpp_args: ['-DFENCEPOST_SOURCE_ROOT="' + meson.project_source_root() + '"'],
-  link_with: test_main, dependencies: [conform, page, scenario, tables, torture_parts, wire, golden, catch2]),
+  link_with: test_main, dependencies: [command_parts, page, golden, catch2]),
   env: effort, timeout: 400, priority: 1)
 
 # The address sanitizer counts allocations too.
 if get_option('b_sanitize') == 'none'
   test('decode memory', executable('decode_memory_test', '../memory_use.cc', 'wire/memory_test.cc',
-    override_options: unoptimised, link_with: test_main, dependencies: [wire, catch2]))
+    override_options: unoptimised, link_with: test_main, dependencies: [command_parts, catch2]))
 endif
 
 # The program itself, from its command line to its exit code.

@@ -1,5 +1,5 @@
-# The library behind `fencepost check`.
-check_sources = files(
+# The parts of `fencepost check`.
+command_parts_sources += files(
   'arguments.cc',
   'checker.cc',
   'job_pool.cc',
@@ -37,7 +37,3 @@ check_sources = files(
   'run/trial.cc',
   'runner.cc',
 )
-check_dependencies = [process, scenario, dependency('threads')]
-check = declare_dependency(dependencies: check_dependencies,
-  link_with: static_library('check', check_sources, dependencies: check_dependencies,
-    override_options: hardly_optimised))

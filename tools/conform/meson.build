@@ -1,4 +1,4 @@
-conform_sources += files(
+command_parts_sources += files(
   'acquaintance.cc',
   'as_scenario.cc',
   'batch.cc',

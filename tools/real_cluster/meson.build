@@ -14,6 +14,3 @@ real_cluster_sources = files(
   'settler.cc',
 )
 real_cluster_dependencies = [cli, faults, process, simulation]
-real_cluster = declare_dependency(dependencies: real_cluster_dependencies,
-  link_with: static_library('real_cluster', real_cluster_sources,
-    dependencies: real_cluster_dependencies, override_options: hardly_optimised))

@@ -21,7 +21,7 @@ simulation_lib = static_library('simulation', files(
   'simulated_world.cc',
   'simulation.cc',
   'state_checker.cc',
-), dependencies: simulation_dependencies)
+), dependencies: simulation_dependencies, override_options: one_unit)
 simulation = declare_dependency(link_with: simulation_lib, dependencies: simulation_dependencies)
 simulation_installed = custom_target(output: 'libfencepost-simulation.a',
   input: [simulation_lib], kwargs: installed_archive)

@@ -1,4 +1,4 @@
-grade_lib = static_library('grade', files(
+command_parts_sources += files(
   'edit_rules.cc',
   'exercise.cc',
   'grader.cc',
@@ -8,13 +8,11 @@ grade_lib = static_library('grade', files(
   'scenario_runs.cc',
   'verdict.cc',
   'yaml_text.cc',
-), dependencies: [scenario], override_options: hardly_optimised)
-grade = declare_dependency(link_with: grade_lib, dependencies: [scenario])
+)
 
 # What needs files and processes, and so stays out of the WebAssembly build.
-grade_batch_lib = static_library('grade_batch', files(
+command_parts_sources += files(
   'batch/class_report.cc',
   'batch/exercise_folder.cc',
   'batch/grading_process.cc',
-), dependencies: [grade], override_options: hardly_optimised)
-grade_batch = declare_dependency(link_with: grade_batch_lib, dependencies: [grade])
+)

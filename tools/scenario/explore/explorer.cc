@@ -33,8 +33,8 @@ class Explorer {
       sample(limits);
     } else {
       limits.is_reduced = options_.is_reduced;
-      const int faults_max = limits.all;
-      for (limits.all = 0; limits.all <= faults_max; ++limits.all)
+      const int fault_limit = limits.all;
+      for (limits.all = 0; limits.all <= fault_limit; ++limits.all)
         if (!run_round(limits)) break;
       if (result_.rounds_finished == result_.rounds) name_unanswered();
     }

@@ -12,4 +12,5 @@ foreach script : ['page.js', 'live.js']
 endforeach
 configure_file(input: 'page_text.h.in', output: 'page_text.h',
   configuration: {'page': page_html, 'script': viewer_script, 'style': fs.read('viewer.css')})
-page = declare_dependency(link_with: static_library('page', 'page.cc', dependencies: [protocol]))
+page = declare_dependency(link_with: static_library('page', 'page.cc', dependencies: [protocol],
+  override_options: hardly_optimised))
