@@ -7,47 +7,64 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from dataclasses import dataclass
 from pathlib import Path
 
+from conda_build import GLIBC, GLIBC_VERSION, CondaBuild
 from deb_file import write_deb
 from jar_file import write_jar
-from notices import write_notices
-from project import ROOT, VERSION, build, output_of
+from notices import system_library_notices, write_notices
+from project import PORTABLE_TARGET, ROOT, VERSION, build, output_of
 from staging import bundle_libraries, required_glibc, stage_program
 from wheel_file import write_wheel
 
 
-def stage_portable(build_folder: Path, prefix: Path) -> None:
-    program = build(build_folder, "tools/packaging/fencepost-portable")
-    stage_program(program, prefix)
-    write_notices(prefix, bundle_libraries(program, prefix))
+@dataclass
+class Builds:
+    folder: Path  # uses the machine's compiler and libraries
+    conda: CondaBuild | None  # if set, it builds the portable program instead
 
 
-def make_tarball(build_folder: Path, work: Path) -> Path:
+def stage_portable(builds: Builds, prefix: Path) -> None:
+    if conda := builds.conda:
+        program = conda.program()
+        stage_program(program, prefix)
+        write_notices(prefix, conda.notices(bundle_libraries(program, conda.providers, prefix)))
+        conda.finish_binaries(prefix)
+        if required_glibc(prefix) > GLIBC:
+            sys.exit(f"tools/package: a bundled file needs a glibc newer than {GLIBC_VERSION}")
+    else:
+        program = build(builds.folder, PORTABLE_TARGET)
+        stage_program(program, prefix)
+        providers = Path(output_of("pkg-config", "--variable=modulesdir", "libcrypto").strip())
+        write_notices(prefix, system_library_notices(bundle_libraries(program, providers, prefix)))
+
+
+def make_tarball(builds: Builds, work: Path) -> Path:
     name = f"fencepost-{VERSION}"
-    stage_portable(build_folder, work / name)
+    stage_portable(builds, work / name)
     tarball = work / f"{name}-linux-{platform.machine()}.tar.gz"
     output_of("tar", "--sort=name", "--owner=0", "--group=0", "-czf", tarball, name, cwd=work)
     return tarball
 
 
-def make_wheel(build_folder: Path, work: Path) -> Path:
+def make_wheel(builds: Builds, work: Path) -> Path:
     prefix = work / "prefix"
-    stage_portable(build_folder, prefix)
+    stage_portable(builds, prefix)
     major, minor = required_glibc(prefix)
     return write_wheel(prefix, f"manylinux_{major}_{minor}_{platform.machine()}", work)
 
 
-def make_deb(build_folder: Path, work: Path) -> Path:
+def make_deb(builds: Builds, work: Path) -> Path:
     root = work / "root"
-    stage_program(build(build_folder, "fencepost"), root / "usr")
-    write_notices(root / "usr", bundled=[])
+    stage_program(build(builds.folder, "fencepost"), root / "usr")
+    write_notices(root / "usr", system_library_notices(bundled=[]))
     return write_deb(root, work)
 
 
-def make_jar(build_folder: Path, work: Path) -> Path:
+def make_jar(builds: Builds, work: Path) -> Path:
     subprocess.check_call([ROOT / "tools/prepare", "jar"])
-    stage_portable(build_folder, work / "prefix")
+    stage_portable(builds, work / "prefix")
     return write_jar(work / "prefix", work)
 
 
@@ -60,6 +77,12 @@ def main() -> None:
     parser.add_argument("formats", nargs="*", metavar="FORMAT", help=f"{known} (default: all)")
     parser.add_argument("--build", type=Path, default=ROOT / "build", help="Meson build folder")
     parser.add_argument("--output", type=Path, help="folder for the packages (default: BUILD/dist)")
+    parser.add_argument(
+        "--system-libraries",
+        action="store_true",
+        help="bundle this machine's libraries instead of conda-forge's; this saves a download and"
+        f" a second build, but the packages need this machine's glibc instead of {GLIBC_VERSION}",
+    )
     options = parser.parse_args()
     for name in options.formats:
         if name not in FORMATS:
@@ -71,9 +94,12 @@ def main() -> None:
     output = options.output or options.build / "dist"
     output.mkdir(parents=True, exist_ok=True)
     subprocess.check_call([ROOT / "tools/prepare", "package"])
+    folder = options.build.resolve()
+    uses_conda = platform.machine() == "x86_64" and not options.system_libraries
+    builds = Builds(folder, CondaBuild(folder / "portable") if uses_conda else None)
     for name in options.formats or FORMATS:
         with tempfile.TemporaryDirectory() as work:
-            package = FORMATS[name](options.build.resolve(), Path(work))
+            package = FORMATS[name](builds, Path(work))
             size = package.stat().st_size
             print(f"Wrote {shutil.copy(package, output)} ({size / 1e6:.1f} MB)", flush=True)
 

@@ -1,4 +1,4 @@
-"""Collects licence texts and third-party notices from the build machine's Debian packages."""
+"""Collects licence texts and third-party notices from the packages that the build used."""
 
 import re
 import shutil
@@ -8,8 +8,8 @@ from project import MODULES, output_of
 
 COMMON_LICENSES = Path("/usr/share/common-licenses")
 INTRODUCTION = """\
-Fencepost contains or links code from the packages below. Bundled shared libraries are unmodified;
-their source code is in the named source packages of %s.
+Fencepost contains or links code from the packages below. Bundled shared libraries are built
+from the named source packages of %s, or from conda-forge's recipes where that is stated.
 The licence texts that the notices refer to are in the folder licenses.
 """
 
@@ -20,14 +20,24 @@ def owning_package(library: Path) -> str:
     return output_of("dpkg-query", "--search", pattern).partition(": ")[0]
 
 
-def write_notices(prefix: Path, bundled: list[Path]) -> None:
-    """Covers the bundled libraries, and the headers that are compiled into the program."""
+def debian_notices(packages: list[str]) -> dict[str, str]:
+    """The copyright file of each package, by the name and version of its source package."""
     notices = {}
-    built_in = ["libasio-dev", "libjs-codemirror", "libjs-markdown-it"]
-    for package in [*built_in, *MODULES.values(), *map(owning_package, bundled)]:
+    for package in packages:
         source = output_of("dpkg-query", "-Wf", "${source:Package} ${source:Version}", package)
         file = Path("/usr/share/doc", package.partition(":")[0], "copyright")
         notices[source] = file.read_text("utf-8")
+    return notices
+
+
+def system_library_notices(bundled: list[Path]) -> dict[str, str]:
+    """Covers the bundled libraries, and the headers that are compiled into the program."""
+    headers = ["libasio-dev", "robin-map-dev"]
+    return debian_notices([*headers, *MODULES.values(), *map(owning_package, bundled)])
+
+
+def write_notices(prefix: Path, library_notices: dict[str, str]) -> None:
+    notices = library_notices | debian_notices(["libjs-codemirror", "libjs-markdown-it"])
     text = INTRODUCTION % re.findall(r'PRETTY_NAME="(.*)"', Path("/etc/os-release").read_text())[0]
     text += "".join(f"\n==== {source} ====\n\n{notices[source]}" for source in sorted(notices))
 
@@ -35,5 +45,5 @@ def write_notices(prefix: Path, bundled: list[Path]) -> None:
     (folder / "THIRD-PARTY-NOTICES").write_text(text, "utf-8")
     (folder / "licenses").mkdir()
     for file in COMMON_LICENSES.iterdir():
-        if file.name == "Apache-2.0" or str(file) in text:
+        if file.name == "Apache-2.0" or str(file) in text or f"License: {file.name}.0" in text:
             shutil.copy(file, folder / "licenses")

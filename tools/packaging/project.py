@@ -11,6 +11,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 VERSION: str = re.findall(r"\bversion: '(.*?)'", (ROOT / "meson.build").read_text())[0]
 SUMMARY = "Kafka transaction client and deterministic Kafka test cluster"
+PORTABLE_TARGET = "tools/packaging/fencepost-portable"
 
 # The Debian package of each pkg-config module.
 MODULES = {
@@ -71,6 +72,6 @@ def build(folder: Path, target: str, *setup_options: str) -> Path:
     environment = {name: value for name, value in os.environ.items() if name not in isolation}
     if not (folder / "build.ninja").exists():
         subprocess.check_call(["meson", "setup", *setup_options, folder, ROOT], env=environment)
-    jobs = len(os.sched_getaffinity(0))
+    jobs = int(output_of(ROOT / "tools/jobs"))
     subprocess.check_call(["ninja", "-C", folder, f"-j{jobs}", target], env=environment)
     return folder / target

@@ -9,7 +9,7 @@ from completions import BASH, ZSH, completion_script
 from man_page import man_page
 from project import ROOT, output_of
 
-GLIBC_LIBRARY = re.compile(r"lib(c|m|dl|rt|pthread|resolv)\.so")
+GLIBC_LIBRARY = re.compile(r"lib(c|m|dl|rt|pthread|resolv|util)\.so")
 DOCUMENTED_FOLDERS = ["client", "fencing", "minibroker", "scenarios", "tests", "tools"]
 
 
@@ -36,13 +36,12 @@ def stage_program(program: Path, prefix: Path) -> None:
         shutil.copyfile(file, with_parent(prefix / "share/doc/fencepost" / file.relative_to(ROOT)))
 
 
-def bundle_libraries(program: Path, prefix: Path) -> list[Path]:
+def bundle_libraries(program: Path, providers: Path, prefix: Path) -> list[Path]:
     """Copies every library except glibc's, and returns the originals."""
     linked = map(Path, re.findall(r"=> (/.*) \(0x", output_of("ldd", program)))
     libraries = [library for library in linked if not GLIBC_LIBRARY.match(library.name)]
     # OpenSSL loads this provider at run time, for the PKCS12 stores of Java 8.
-    providers = output_of("pkg-config", "--variable=modulesdir", "libcrypto").strip()
-    libraries.append(Path(providers, "legacy.so"))
+    libraries.append(providers / "legacy.so")
     for library in libraries:
         shutil.copyfile(library, with_parent(prefix / "libexec/fencepost" / library.name))
     return libraries
