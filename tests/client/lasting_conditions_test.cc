@@ -47,7 +47,7 @@ struct LastingWorld : tests::SimulatedCluster {
     ProducerOutcome outcome = co_await producer.begin();
     const GroupMetadata group{"g"};
     const std::vector<CommittedOffset> offsets{{{"in", 0}, 1}};
-    if (outcome.ok()) outcome = co_await producer.commit_offsets(group, offsets);
+    if (outcome.ok()) outcome = co_await producer.commit_offsets(shown, offsets);
     if (outcome.ok()) producer.append(state_0, tests::record("k", std::string(bytes, 'v')));
     if (outcome.ok()) outcome = co_await producer.commit();
     if (outcome.verdict == Verdict::abort) co_await producer.abort();

@@ -1,6 +1,6 @@
 // Kafka's broker configuration keys, as a person types them.
-#include "minibroker/base/internal_topics.h"
 #include "minibroker/config/configuration.h"
+#include "minibroker/base/internal_topics.h"
 
 #include <algorithm>
 #include <array>

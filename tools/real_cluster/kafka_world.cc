@@ -1,5 +1,5 @@
-#include "protocol/messages/init_producer_id.h"
 #include "tools/real_cluster/kafka_world.h"
+#include "protocol/messages/init_producer_id.h"
 #include "tools/real_cluster/placement.h"
 
 namespace fencepost::kafka {
