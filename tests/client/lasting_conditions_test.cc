@@ -45,7 +45,7 @@ struct LastingWorld : tests::SimulatedCluster {
   // One transaction with an offset and a record. It is aborted if a step asks for that.
   asio::awaitable<ProducerOutcome> write(std::size_t bytes = 1) {
     ProducerOutcome outcome = co_await producer.begin();
-    const GroupMetadata group{"g"};
+    const GroupMetadata shown{"g"};
     const std::vector<CommittedOffset> offsets{{{"in", 0}, 1}};
     if (outcome.ok()) outcome = co_await producer.commit_offsets(shown, offsets);
     if (outcome.ok()) producer.append(state_0, tests::record("k", std::string(bytes, 'v')));
