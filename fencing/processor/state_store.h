@@ -31,10 +31,10 @@ class StateStore {
   // metadata, refuses output, and may leave the offset to a later call.
   virtual asio::awaitable<WriteOutcome> commit_flush(Checkpoint flush, bool is_last);
   // Whether commit_flush() is atomic and stores the metadata. Only then are the next two called.
-  virtual bool is_transactional() const { return false; }
+  [[nodiscard]] virtual bool is_transactional() const { return false; }
   // As PartitionOwner's.
   virtual client::Task<void> confirm_ownership() { co_return Result<void>(); }
-  virtual std::int64_t acknowledged_offset() const { return -1; }
+  [[nodiscard]] virtual std::int64_t acknowledged_offset() const { return -1; }
 };
 
 // Snapshots and offset in transactions, fenced by the group's generation.
