@@ -57,7 +57,6 @@ class CondaBuild:
         self.folder = folder
         self.environment = folder / "environment"
         self.licenses = folder / "licenses"
-        self.providers = self.environment / "lib/ossl-modules"
 
     def program(self) -> Path:
         """Installs and builds what is out of date, and returns the program's path."""

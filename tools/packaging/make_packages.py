@@ -29,15 +29,17 @@ def stage_portable(builds: Builds, prefix: Path) -> None:
     if conda := builds.conda:
         program = conda.program()
         stage_program(program, prefix)
-        write_notices(prefix, conda.notices(bundle_libraries(program, conda.providers, prefix)))
+        write_notices(prefix, conda.notices(bundle_libraries(program, prefix)))
         conda.finish_binaries(prefix)
         if required_glibc(prefix) > GLIBC:
             sys.exit(f"tools/package: a bundled file needs a glibc newer than {GLIBC_VERSION}")
     else:
         program = build(builds.folder, PORTABLE_TARGET)
         stage_program(program, prefix)
+        # This provider reads the PKCS12 stores of Java 8. In conda-forge, it is built in.
         providers = Path(output_of("pkg-config", "--variable=modulesdir", "libcrypto").strip())
-        write_notices(prefix, system_library_notices(bundle_libraries(program, providers, prefix)))
+        bundled = bundle_libraries(program, prefix, providers / "legacy.so")
+        write_notices(prefix, system_library_notices(bundled))
 
 
 def make_tarball(builds: Builds, work: Path) -> Path:

@@ -36,12 +36,11 @@ def stage_program(program: Path, prefix: Path) -> None:
         shutil.copyfile(file, with_parent(prefix / "share/doc/fencepost" / file.relative_to(ROOT)))
 
 
-def bundle_libraries(program: Path, providers: Path, prefix: Path) -> list[Path]:
+def bundle_libraries(program: Path, prefix: Path, *loaded_later: Path) -> list[Path]:
     """Copies every library except glibc's, and returns the originals."""
     linked = map(Path, re.findall(r"=> (/.*) \(0x", output_of("ldd", program)))
     libraries = [library for library in linked if not GLIBC_LIBRARY.match(library.name)]
-    # OpenSSL loads this provider at run time, for the PKCS12 stores of Java 8.
-    libraries.append(providers / "legacy.so")
+    libraries += loaded_later
     for library in libraries:
         shutil.copyfile(library, with_parent(prefix / "libexec/fencepost" / library.name))
     return libraries
