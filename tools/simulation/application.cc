@@ -175,7 +175,7 @@ NewState Application::fold_own(KeyState state, const fencing::InputRecord& recor
                                fencing::Context* context) const {
   const std::string_view value = record.value.value_or("");
   if (value.size() == backlog_record_bytes) return std::string(value);
-  const std::string next = fmt::format("{:08x}", hash_of(state, value));
+  std::string next = fmt::format("{:08x}", hash_of(state, value));
   if (plan_.has_output) {
     context->emit(output_topic, record.key, next);
     if (value == "update") context->emit(output_topic, std::nullopt, next);
