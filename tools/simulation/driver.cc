@@ -89,7 +89,8 @@ bool Driver::wait(Duration duration) {
 }
 
 bool Driver::require(const std::function<bool()>& is_done, const std::string& failure) {
-  if (run_until(is_done, liveness_timeout)) return true;
+  // Under a quota, each takeover of the backlog's state takes half a minute.
+  if (run_until(is_done, liveness_timeout * (context_.plan.has_quotas ? 4 : 1))) return true;
   judge_standstill(failure);
   return false;
 }
