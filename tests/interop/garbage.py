@@ -154,7 +154,8 @@ def never_reading(address):
 def main():
     host, port = sys.argv[1].rsplit(":", 1)
     address = (host, int(port))
-    healthy = connect(address)
+    # A sanitized server on a busy machine needs seconds for what a flooding client has sent.
+    healthy = connect(address, timeout=60)
 
     def and_others_do_not_notice(case):
         def checked(address):
