@@ -35,7 +35,8 @@ endif
 
 # Most of the compile time goes to template instances, and each translation unit compiles its own
 # copy of those that it uses. So each library is one unit, and its private names must be unique.
-one_unit = ['unity_size=1000']
+# A smaller -Dunity_size is honoured, because it makes the rebuild after an edit faster.
+one_unit = get_option('unity_size') < 60 ? [] : ['unity_size=1000']
 is_release = get_option('optimization') == '3'
 hardly_optimised = one_unit + (is_release ? ['optimization=1'] : [])
 # Lets GCC inline the functions of a position-independent library. It is not for fencing/ and client/,
