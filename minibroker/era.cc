@@ -155,7 +155,9 @@ Versions Era::versions_of(ApiKey key) const {
   const auto row = std::ranges::lower_bound(api_rows, key, {}, &ApiRow::key);
   if (row == api_rows.end() || row->key != key || row->last[release_column] < 0)
     return protocol::no_versions;
-  const Versions known = protocol::find_api(key)->versions();
+  Versions known = protocol::find_api(key)->versions();
+  // Of the versions that Kafka 4.0 removed (KIP-896), the codec has only this one.
+  if (key == ApiKey::list_offsets && release_column >= release_4_0) known.first = 1;
   return {known.first, std::min(known.last, row->last[release_column])};
 }
 

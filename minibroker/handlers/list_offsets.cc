@@ -96,6 +96,35 @@ void look_up(const Replica& replica, std::int64_t timestamp, std::int64_t limit,
   answer.leader_epoch = found->leader_epoch;
 }
 
+// Version 0 returns the log end and the starts of segments, newest first. It has no isolation
+// level.
+std::vector<std::int64_t> segment_offsets(const PartitionLog& log, const WantedOffset& wanted,
+                                          bool is_consumer, Instant now) {
+  const auto is_selected = [&wanted](std::int64_t modified_ms) {
+    return wanted.timestamp == latest_timestamp || modified_ms <= wanted.timestamp;
+  };
+  // Kafka uses a file's modification time; a segment's largest timestamp stands in for it.
+  std::vector<std::int64_t> offsets;
+  std::size_t selected = 0;
+  const std::vector<Segment>& segments = log.segments().all();
+  for (const Segment& segment : segments) {
+    offsets.push_back(std::max(segment.base_offset, log.log_start_offset()));
+    if (is_selected(segment.size_bytes > 0 ? segment.largest_timestamp : to_timestamp(now)))
+      selected = offsets.size();
+  }
+  if (segments.empty() || segments.back().size_bytes > 0) {
+    offsets.push_back(log.log_end_offset());
+    if (is_selected(to_timestamp(now))) selected = offsets.size();
+  }
+  offsets.resize(wanted.timestamp == earliest_timestamp ? 1 : selected);
+  std::ranges::reverse(offsets);
+  offsets.resize(std::min(offsets.size(), static_cast<std::size_t>(wanted.max_num_offsets)));
+  const auto is_unreplicated = [&log](std::int64_t it) { return it > log.high_watermark(); };
+  if (is_consumer && std::erase_if(offsets, is_unreplicated) > 0)
+    offsets.insert(offsets.begin(), log.high_watermark());
+  return offsets;
+}
+
 FoundOffset answer_one(Broker& broker, Turn& turn, const RequestContext& context,
                        const ListOffsetsRequest& request, const TopicPartition& partition,
                        const WantedOffset& wanted) {
@@ -116,6 +145,14 @@ FoundOffset answer_one(Broker& broker, Turn& turn, const RequestContext& context
                              answer.error_code)
           : find_leader(broker, turn, partition, wanted.current_leader_epoch, answer.error_code);
   if (replica == nullptr) return answer;
+  if (context.api_version == 0) {
+    if (wanted.max_num_offsets < 0)
+      answer.error_code = ErrorCode::unknown_server_error;
+    else
+      answer.old_style_offsets =
+          segment_offsets(replica->log, wanted, request.replica_id == consumer_id, turn.now);
+    return answer;
+  }
   const int newest_version = broker.era().versions_of(ApiKey::list_offsets).last;
   look_up(*replica, is_known_in(newest_version, wanted.timestamp) ? wanted.timestamp : 0,
           limit_of(replica->log, request),
@@ -124,7 +161,7 @@ FoundOffset answer_one(Broker& broker, Turn& turn, const RequestContext& context
   return answer;
 }
 
-// A partition that is asked about twice is refused.
+// A partition that is asked about twice is refused, from version 1 on.
 std::set<TopicPartition> duplicates_in(const ListOffsetsRequest& request) {
   std::set<TopicPartition> seen;
   std::set<TopicPartition> twice;
@@ -157,7 +194,7 @@ void list_offsets(Broker& broker, Turn& turn, const RequestContext& context,
     for (const WantedOffset& wanted : topic.partitions) {
       const TopicPartition partition{topic.name, wanted.partition_index};
       const bool is_denied = !allows_topic(turn, context, Operation::describe, topic.name);
-      if (is_denied || !twice.contains(partition)) {
+      if (is_denied || context.api_version == 0 || !twice.contains(partition)) {
         answered.partitions.push_back(
             answer_one(broker, turn, context, request, partition, wanted));
       } else if (refused.insert(partition).second || !era.merges_listed_offsets) {

@@ -1,5 +1,6 @@
 // ListOffsets (API key 2): the offset of a timestamp, or of the special timestamps -1 (latest), -2
 // (earliest), -3 (max timestamp) and below. The isolation level decides what latest means.
+// Version 0 follows the schema of Kafka 3.9; Kafka 4.0 removed it.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +17,7 @@ namespace fencepost::protocol {
 struct ListOffsetsResponse;
 
 struct ListOffsetsRequest {
-  static constexpr MessageInfo info{"ListOffsetsRequest", MessageKind::request, 2, between(1, 11),
+  static constexpr MessageInfo info{"ListOffsetsRequest", MessageKind::request, 2, between(0, 11),
                                     since(6)};
   using Response = ListOffsetsResponse;
 
@@ -27,6 +28,7 @@ struct ListOffsetsRequest {
     std::int32_t current_leader_epoch = -1;
     std::int64_t timestamp = 0;
     UnknownTaggedFields unknown_tagged_fields;
+    std::int32_t max_num_offsets = 1;  // last, so that released aggregate initializers still fit
 
     bool operator==(const ListOffsetsPartition&) const = default;
     template <class T = ListOffsetsPartition, template <class...> class List = std::tuple>
@@ -35,6 +37,7 @@ struct ListOffsetsRequest {
           field("partitionIndex", &T::partition_index, since(0)),
           field("currentLeaderEpoch", &T::current_leader_epoch, since(4)).ignorable(),
           field("timestamp", &T::timestamp, since(0)),
+          field("maxNumOffsets", &T::max_num_offsets, only(0)),
       };
     }
   };
@@ -75,7 +78,7 @@ struct ListOffsetsRequest {
 };
 
 struct ListOffsetsResponse {
-  static constexpr MessageInfo info{"ListOffsetsResponse", MessageKind::response, 2, between(1, 11),
+  static constexpr MessageInfo info{"ListOffsetsResponse", MessageKind::response, 2, between(0, 11),
                                     since(6)};
 
   struct ListOffsetsPartitionResponse {
@@ -87,6 +90,7 @@ struct ListOffsetsResponse {
     std::int64_t offset = -1;
     std::int32_t leader_epoch = -1;
     UnknownTaggedFields unknown_tagged_fields;
+    std::vector<std::int64_t> old_style_offsets = {};
 
     bool operator==(const ListOffsetsPartitionResponse&) const = default;
     template <class T = ListOffsetsPartitionResponse, template <class...> class List = std::tuple>
@@ -94,6 +98,7 @@ struct ListOffsetsResponse {
       return List{
           field("partitionIndex", &T::partition_index, since(0)),
           field("errorCode", &T::error_code, since(0)),
+          field("oldStyleOffsets", &T::old_style_offsets, only(0)),
           field("timestamp", &T::timestamp, since(1)),
           field("offset", &T::offset, since(1)),
           field("leaderEpoch", &T::leader_epoch, since(4)),

@@ -336,6 +336,28 @@ TEST_CASE("ListOffsets knows its special timestamps by version", "[list_offsets]
   CHECK(client.list(-7).error_code == ErrorCode::unsupported_version);
 }
 
+TEST_CASE("ListOffsets v0 lists the log end and the starts of segments", "[list_offsets]") {
+  ClusterSettings settings = reading_settings();
+  settings.era = era_3_9();
+  Client client(settings);
+  using Offsets = std::vector<std::int64_t>;
+  const auto offsets = [&client](std::int64_t timestamp, int count) {
+    ListOffsetsRequest request;
+    request.replica_id = -1;
+    request.topics = {{"a", {{0, -1, timestamp, {}, count}}, {}}};
+    return client.world.call(1, request, 0).topics.at(0).partitions.at(0).old_style_offsets;
+  };
+  CHECK(offsets(-1, 5) == Offsets{0});
+  client.produce("a");
+  client.produce("a");
+  CHECK(offsets(-1, 1) == Offsets{2});
+  CHECK(offsets(-1, 5) == Offsets{2, 0});
+  CHECK(offsets(-2, 5) == Offsets{0});
+  CHECK(offsets(1000, 5).empty());
+  CHECK(settings.era.versions_of(ApiKey::list_offsets).first == 0);
+  CHECK(find_era("4.0").value().versions_of(ApiKey::list_offsets).first == 1);
+}
+
 TEST_CASE("A partition that ListOffsets asks for twice is refused once", "[list_offsets]") {
   Client client(reading_settings());
   ListOffsetsRequest request;

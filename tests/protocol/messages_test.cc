@@ -33,6 +33,12 @@ std::vector<Vector> vectors(std::string_view file) {
   return out;
 }
 
+std::vector<Vector> all_versions() {
+  std::vector<Vector> all = vectors("messages.tsv.gz");
+  for (Vector& vector : vectors("removed-versions.tsv")) all.push_back(std::move(vector));
+  return all;
+}
+
 std::string hex(const Result<Frame>& frame) {
   return frame ? to_hex(frame->flatten().view()) : to_string(frame.error());
 }
@@ -62,17 +68,16 @@ void check_encodes_to_its_bytes(const Vector& vector) {
 }
 
 TEST_CASE("every message decodes to Kafka's JSON", "[protocol][messages]") {
-  for (const Vector& vector : vectors("messages.tsv.gz")) check_decodes_to_its_json(vector);
+  for (const Vector& vector : all_versions()) check_decodes_to_its_json(vector);
 }
 
 TEST_CASE("every message encodes to Kafka's bytes", "[protocol][messages]") {
-  for (const Vector& vector : vectors("messages.tsv.gz")) check_encodes_to_its_bytes(vector);
+  for (const Vector& vector : all_versions()) check_encodes_to_its_bytes(vector);
 }
 
 TEST_CASE("every version of every API has golden bytes", "[protocol][messages]") {
   std::set<std::tuple<std::string, int>> seen;
-  for (const Vector& vector : vectors("messages.tsv.gz"))
-    seen.insert({vector.message, vector.version});
+  for (const Vector& vector : all_versions()) seen.insert({vector.message, vector.version});
   std::set<std::tuple<std::string, int>> declared;
   for (const MessageType& type : all_message_types()) {
     if (type.info->kind != MessageKind::request && type.info->kind != MessageKind::response)

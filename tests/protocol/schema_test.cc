@@ -81,16 +81,22 @@ Facts facts_of_kafka() {
   return facts;
 }
 
+// Kafka 4.4.0 does not know ListOffsets v0; removed-versions.tsv has its bytes.
+Versions versions_in_kafka_4(const MessageInfo& info) {
+  const bool has_removed = info.name.starts_with("ListOffsets");
+  return {has_removed ? 1 : info.valid_versions.first, info.valid_versions.last};
+}
+
 Facts facts_of_ours() {
   Facts facts;
   for (const MessageType& type : all_message_types()) {
     const MessageInfo& info = *type.info;
     std::vector<std::string>& lines = facts[std::string(info.name)];
     lines.push_back(join({kind_of(info), info.api_key < 0 ? "" : std::to_string(info.api_key),
-                          text_of(info.valid_versions), text_of(info.flexible_versions),
+                          text_of(versions_in_kafka_4(info)), text_of(info.flexible_versions),
                           text_of(info.is_latest_unstable)}));
     for (const FieldDescription& field : type.describe()) {
-      if (field.path == ".") continue;
+      if (field.path == "." || field.versions.last < versions_in_kafka_4(info).first) continue;
       lines.push_back(join({json_path(field.path), field.type, text_of(field.versions),
                             text_of(field.nullable_versions), text_of(field.tagged_versions),
                             field.tagged_versions.is_empty() ? "" : std::to_string(field.tag),
@@ -129,8 +135,10 @@ TEST_CASE("every version of every API has Kafka's header versions", "[protocol][
     seen.insert({row[0], version});
   }
   std::size_t versions = 0;
-  for (const Api& api : apis())
-    versions += static_cast<std::size_t>(api.versions().last - api.versions().first + 1);
+  for (const Api& api : apis()) {
+    const Versions kept = versions_in_kafka_4(*api.request.info);
+    versions += static_cast<std::size_t>(kept.last - kept.first + 1);
+  }
   CHECK(seen.size() == versions);
 }
 
