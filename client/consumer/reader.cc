@@ -37,7 +37,7 @@ Task<ListedOffset> list_offset(ClusterClient& cluster, TopicPartition partition,
         cluster.confirm_leader(partition, *leader.value(), it.leader_epoch);
       ListedOffset listed;
       listed.error_code = it.error_code;
-      listed.offset = it.offset;
+      listed.offset = it.old_style_offsets.empty() ? it.offset : it.old_style_offsets.front();
       listed.timestamp = it.timestamp;
       listed.leader_epoch = it.leader_epoch;
       co_return listed;
