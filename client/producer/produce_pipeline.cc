@@ -17,10 +17,6 @@ using protocol::ErrorCode;
 constexpr std::size_t request_bytes_max = 8'000'000;  // of several partitions together
 constexpr std::size_t pooled_batch_bytes_min = 32'000;
 
-bool is_too_large(ErrorCode code) {
-  return code == ErrorCode::message_too_large || code == ErrorCode::record_list_too_large;
-}
-
 // The answer for that partition; nothing when it is missing.
 const protocol::ProduceResponse::PartitionProduceResponse* answer_for(
     const protocol::ProduceResponse& response, const TopicPartition& partition) {
@@ -33,6 +29,10 @@ const protocol::ProduceResponse::PartitionProduceResponse* answer_for(
 }
 
 }  // namespace
+
+bool is_too_large(ErrorCode code) {
+  return code == ErrorCode::message_too_large || code == ErrorCode::record_list_too_large;
+}
 
 ProducePipeline::ProducePipeline(asio::any_io_executor executor, ClusterClient& cluster,
                                  std::shared_ptr<TransactionalSession> session,

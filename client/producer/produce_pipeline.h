@@ -18,6 +18,9 @@
 
 namespace fencepost::client {
 
+// Whether the broker refused a batch for its size.
+bool is_too_large(protocol::ErrorCode code);
+
 struct PipelineOptions {
   protocol::CompressionType compression = protocol::CompressionType::none;
   // Below the brokers' message.max.bytes. A topic that takes less gets smaller ones.

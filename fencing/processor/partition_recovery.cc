@@ -158,6 +158,7 @@ Result<void> PartitionRecovery::adopt_headerless(bool is_input_recreated) {
     const std::optional<std::string> key =
         state_.table.adopt_headerless(options_.source_in_value, is_input_recreated);
     if (!key) return {};
+    has_foreign_snapshot_ = true;
     return malformed(
         "the value of key " + escape_controls(*key) + " in " + to_string(options_.owner.snapshots) +
         (options_.source_in_value

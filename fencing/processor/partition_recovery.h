@@ -28,6 +28,8 @@ class PartitionRecovery {
   client::Task<std::optional<TakenOver>> attempt(StateStore& store);
   // The error to end with once there has been no progress for the recovery timeout.
   [[nodiscard]] std::optional<Error> timeout_error() const;
+  // Whether an attempt failed for a snapshot that names no input position.
+  [[nodiscard]] bool has_foreign_snapshot() const { return has_foreign_snapshot_; }
 
  private:
   enum class Check { fresh, verified, unverified, mismatch };
@@ -49,6 +51,7 @@ class PartitionRecovery {
   PartitionState& state_;
   PartitionReporter& reporter_;
   bool is_incremental_ = false;
+  bool has_foreign_snapshot_ = false;
   std::int64_t furthest_offset_ = -1;  // of all attempts
   Instant progress_at_{};
   std::int64_t restored_ = 0;  // not counted yet

@@ -136,7 +136,7 @@ void PartitionTask::after_failed_takeover(const Error& error) {
   if (error.kind == ErrorKind::closed && recovery_.timeout_error()) return;
   if (is_truncated && options_.owner.safety.on_data_loss != OffsetReset::refuse)
     reporter_.warn(error.text);
-  else if (error.kind == ErrorKind::malformed && error.text.starts_with("the value of key"))
+  else if (recovery_.has_foreign_snapshot())
     failure_ = error;  // it names its partition
   else
     after(error);

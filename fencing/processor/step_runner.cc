@@ -272,8 +272,7 @@ bool StepRunner::note_refusal(const WriteOutcome& outcome) {
   state_.limits.after_refusal(size());
   if (pending_.steps > 1) return true;
   refusal_ = Refusal{pending_.first, outcome.text};
-  if (outcome.error_code == protocol::ErrorCode::message_too_large ||
-      outcome.error_code == protocol::ErrorCode::record_list_too_large)
+  if (client::is_too_large(outcome.error_code))
     state_.limits.after_too_large(pending_.first_record_bytes);
   return true;
 }
