@@ -1,5 +1,7 @@
 #include "tools/simulation/administrator.h"
 
+#include "client/group/group_member.h"
+#include "client/routing/response_error.h"
 #include "protocol/messages/alter_client_quotas.h"
 #include "protocol/messages/create_partitions.h"
 #include "protocol/messages/incremental_alter_configs.h"
@@ -24,6 +26,12 @@ bool is_done(const protocol::CreatePartitionsResponse& response) {
 
 bool is_done(const protocol::IncrementalAlterConfigsResponse& response) {
   return response.responses.at(0).error_code == ErrorCode::none;
+}
+
+client::GroupMemberOptions options_of_non_member() {
+  client::GroupMemberOptions options;
+  options.group_id = group_id;
+  return options;
 }
 
 }  // namespace
@@ -78,6 +86,38 @@ asio::awaitable<void> Administrator::apply_retention(Duration duration) {
   co_await set_cleanup_policy("delete");
   co_await client_.clock().sleep_until(context_.now() + duration);
   co_await set_cleanup_policy("compact");
+}
+
+asio::awaitable<void> Administrator::save_offsets() {
+  client::GroupMember group(client_, options_of_non_member());
+  std::vector<TopicPartition> partitions(static_cast<std::size_t>(context_.input_partitions));
+  std::int32_t index = 0;
+  for (TopicPartition& it : partitions) it = {input_topic, index++};
+  client::MemberOverrides overrides;
+  overrides.call.fresh_lookup = true;
+  while (!context_.findings.is_over) {
+    const Result<protocol::OffsetFetchResponse> response =
+        co_await group.offset_fetch(partitions, false, overrides);
+    if (response && client::first_error(*response) == ErrorCode::none) {
+      for (const client::FetchedOffset& it : client::fetched_offsets(*response))
+        if (it.offset >= 0)
+          saved_offsets_.push_back({it.partition, it.offset, it.leader_epoch, it.metadata});
+      co_return;
+    }
+    co_await client_.clock().sleep_until(context_.now() + milliseconds(500));
+  }
+}
+
+asio::awaitable<void> Administrator::restore_offsets() {
+  client::GroupMember group(client_, options_of_non_member());
+  client::MemberOverrides overrides;
+  overrides.call.fresh_lookup = true;
+  while (!context_.findings.is_over && !saved_offsets_.empty()) {
+    const Result<protocol::OffsetCommitResponse> response =
+        co_await group.offset_commit(saved_offsets_, overrides);
+    if (response && client::first_error(*response) == ErrorCode::none) co_return;
+    co_await client_.clock().sleep_until(context_.now() + milliseconds(500));
+  }
 }
 
 }  // namespace fencepost::simulation

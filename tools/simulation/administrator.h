@@ -1,11 +1,13 @@
-// Changes quotas, topic settings and partition counts through the brokers' admin APIs. Each request
-// is repeated until it succeeds, since the brokers may be failing at the time.
+// Changes quotas, topic settings, partition counts and group offsets through the brokers' APIs.
+// Each request is repeated until it succeeds, since the brokers may be failing at the time.
 #pragma once
 
 #include <map>
 #include <string>
+#include <vector>
 
 #include "client/cluster_client.h"
+#include "client/group/group_metadata.h"
 #include "tools/simulation/context.h"
 
 namespace fencepost::simulation {
@@ -23,6 +25,10 @@ class Administrator {
   // Lets retention delete old snapshots for that long, and then restores compaction.
   asio::awaitable<void> apply_retention(Duration duration);
   asio::awaitable<void> set_cleanup_policy(std::string policy);
+  // Reads the group's offsets with their metadata.
+  asio::awaitable<void> save_offsets();
+  // Commits the saved offsets, as soon as the group has no members.
+  asio::awaitable<void> restore_offsets();
 
  private:
   template <class Request>
@@ -31,6 +37,7 @@ class Administrator {
 
   Context& context_;
   client::ClusterClient& client_;
+  std::vector<client::CommittedOffset> saved_offsets_;
 };
 
 }  // namespace fencepost::simulation

@@ -88,7 +88,11 @@ Epilogue draw_epilogue(const Plan& plan) {
   const bool has_cause = plan.adds_partition || has_fault(plan, FaultKind::lose_snapshot_tail) ||
                          has_fault(plan, FaultKind::retention) ||
                          has_fault(plan, FaultKind::stray_tombstone);
-  return has_cause || dice.one_in(15) ? Epilogue::restart : Epilogue::none;
+  if (has_cause || dice.one_in(15)) return Epilogue::restart;
+  // The snapshots must still show how far the input was folded.
+  const bool keeps_positions = !plan.compacts && !plan.expires_offsets && !may_be_blocked &&
+                               !has_fault(plan, FaultKind::lose_input_tail);
+  return keeps_positions && dice.one_in(15) ? Epilogue::old_offset : Epilogue::none;
 }
 
 }  // namespace

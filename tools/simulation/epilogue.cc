@@ -18,6 +18,7 @@ constexpr const char* stall_path = "at rest: a stalled takeover reported";
 constexpr const char* damage_path = "at rest: lost snapshots detected";
 constexpr const char* harmless_path = "at rest: a loss that changed no state raised no alarm";
 constexpr const char* kept_path = "at rest: state kept through an eager rebalance";
+constexpr const char* old_offset_path = "at rest: an old offset raised no alarm";
 
 // Without a process, it has no partitions and is starting.
 fencing::ProcessorStatus status_of(Driver& driver, int worker) {
@@ -154,16 +155,34 @@ bool restart(Driver& driver, Epilogue obstacle) {
          driver.feed_and_catch_up("the input is not folded after a restart");
 }
 
+// As after a restore of the offsets from a backup. An alarm or a record that is folded twice is a
+// violation.
+void start_from_old_offsets(Driver& driver) {
+  Producers& producers = driver.producers();
+  const auto is_idle = [&producers] { return producers.is_idle(); };
+  producers.save_offsets();
+  if (!driver.require(is_idle, "the group's offsets cannot be read") ||
+      !driver.feed_and_catch_up("the input is not folded at rest") || !driver.shut_down())
+    return;
+  driver.context().trace("all workers are down, and the offsets are set back");
+  producers.restore_offsets();
+  if (!driver.require(is_idle, "the group's offsets cannot be set back")) return;
+  driver.fleet().revive(0);
+  if (driver.feed_and_catch_up("the input is not folded after the offsets were set back"))
+    driver.context().findings.reach(old_offset_path);
+}
+
 }  // namespace
 
 void note_epilogue_paths(Findings& findings) {
-  for (const char* path :
-       {idleness_path, coordinator_path, stall_path, damage_path, harmless_path, kept_path})
+  for (const char* path : {idleness_path, coordinator_path, stall_path, damage_path, harmless_path,
+                           kept_path, old_offset_path})
     findings.reach(path, false);
 }
 
 void play_epilogue(Driver& driver) {
   const Epilogue epilogue = driver.context().plan.epilogue;
+  if (epilogue == Epilogue::old_offset) return start_from_old_offsets(driver);
   if (epilogue == Epilogue::none || (epilogue == Epilogue::idleness && !stay_idle(driver))) return;
   if (!restart(driver, epilogue) || std::ranges::none_of(driver.checkers(), [](const auto& it) {
         return it.may_lack_snapshots();

@@ -62,9 +62,12 @@ constexpr std::array<FaultText, fault_kind_count> fault_texts{{
 constexpr std::array harm_texts{"whose fold throws", "whose state is too large",
                                 "whose output is too large", "whose timer throws"};
 constexpr std::array bad_record_policy_names{"stop", "pause", "skip", "dead_letter"};
-constexpr std::array epilogue_texts{"", ", a final restart", ", long idleness",
+constexpr std::array epilogue_texts{"",
+                                    ", a final restart",
+                                    ", long idleness",
                                     ", a start without a coordinator",
-                                    ", a start behind an open transaction"};
+                                    ", a start behind an open transaction",
+                                    ", a start from an old offset"};
 
 ApiKey draw_trigger(Dice& dice, const Plan& plan) {
   const bool is_classic = plan.protocol != "consumer";

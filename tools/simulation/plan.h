@@ -82,6 +82,7 @@ enum class Epilogue {
   idleness,          // no input for longer than offsets and transactional ids are kept
   no_coordinator,    // a worker starts while its group has no coordinator
   blocked_recovery,  // a worker starts behind a transaction that stays open
+  old_offset,        // the group's offset is set back to an earlier commit, checksum included
 };
 
 struct Fault {

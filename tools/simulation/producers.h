@@ -26,6 +26,8 @@ class Producers {
   void add_partition(Duration delay) { spawn(administrator_.add_partition(delay)); }
   void apply_retention(Duration duration) { spawn(administrator_.apply_retention(duration)); }
   void restore_compaction() { spawn(administrator_.set_cleanup_policy("compact")); }
+  void save_offsets() { spawn(administrator_.save_offsets()); }
+  void restore_offsets() { spawn(administrator_.restore_offsets()); }
   [[nodiscard]] bool is_idle() const { return running_ == 0; }
 
  private:
