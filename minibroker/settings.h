@@ -115,6 +115,11 @@ struct ClusterSettings {
   // Two-phase commit (KIP-939) needs both.
   bool transaction_two_phase_commit_enable = false;
   bool unstable_api_versions_enable = false;
+
+  // Followers use fetch sessions (KIP-227), and a Fetch in a session reads only the partitions that
+  // may have changed. Brokers then exchange other bytes, so scenarios leave it off and keep their
+  // digests.
+  bool skips_idle_partitions = false;
 };
 
 }  // namespace fencepost::minibroker

@@ -201,6 +201,7 @@ void Broker::follow_settings(const MetadataImage& image) {
 void Broker::apply_metadata(Turn& turn) {
   if (metadata_version_ == turn.controller.version()) return;
   metadata_version_ = turn.controller.version();
+  for (const IdleFetches& it : fetch_sessions_.wake_all()) replicas_.on_idle_fetches(it);
   if (settings_version_ != turn.controller.image()->settings_version)
     follow_settings(*turn.controller.image());
   std::map<std::string, TopicFacts> topics;
@@ -250,13 +251,7 @@ void Broker::advance(Turn& turn) {
     resumes_.erase(resumes_.begin());
     resume(turn, operation);
   }
-  std::vector<OperationId> due;
-  for (const auto& [id, fetch] : fetches_)
-    if (fetch.deadline <= turn.now) due.push_back(id);
-  for (OperationId id : due) {
-    handlers::answer_fetch(*this, turn, fetches_.at(id), handlers::FetchMoment::at_deadline);
-    fetches_.erase(id);
-  }
+  answer_due_fetches(turn);
   for (const std::int64_t connection : throttle_.take_unmuted(turn.now)) finish(connection);
   handle_ready(turn);
 }

@@ -21,14 +21,15 @@
 #include <string_view>
 #include <vector>
 
+#include "minibroker/broker/broker_connection.h"
 #include "minibroker/broker/controller_view.h"
+#include "minibroker/broker/follower_session.h"
 #include "minibroker/broker/log_maintenance.h"
 #include "minibroker/broker/operations.h"
 #include "minibroker/broker/replicas.h"
 #include "minibroker/faults/cut_points.h"
 #include "minibroker/group/coordinator.h"
 #include "minibroker/quota/throttle.h"
-#include "minibroker/security/sasl_exchange.h"
 #include "minibroker/transaction/coordinator.h"
 
 namespace fencepost::minibroker {
@@ -50,8 +51,10 @@ class Broker {
   void connect(std::int64_t connection, security::Origin origin);
   void disconnect(std::int64_t connection);
   void receive(Turn& turn, std::int64_t connection, SharedBytes frame);
-  // The answer to a BrokerRequest; nothing when it was lost with its connection.
-  void receive_answer(Turn& turn, std::uint64_t token, const std::optional<SharedBytes>& frame);
+  // The answer to a BrokerRequest; nothing when it was lost with its connection. `sender` has no
+  // effect on the result: replicated batches only share its memory.
+  void receive_answer(Turn& turn, std::uint64_t token, const std::optional<SharedBytes>& frame,
+                      const Replicas* sender = nullptr);
   // Follows what the controller has changed.
   void apply_metadata(Turn& turn);
   // Another broker has gone: what was asked of it gets no answer.
@@ -91,6 +94,7 @@ class Broker {
     return groups_;
   }
   FetchSessions& fetch_sessions() { return fetch_sessions_; }
+  void wake_sessions(const TopicPartition& partition);  // after a change of its log
   quota::Throttle& throttle() { return throttle_; }
 
   // Bytes of the connection's requests that wait for an earlier one.
@@ -141,15 +145,7 @@ class Broker {
   void add_to(Digest& digest) const;
 
  private:
-  struct Connection {
-    std::shared_ptr<const security::Identity> identity;
-    std::optional<security::SaslSession> sasl;
-    std::size_t waiting_bytes = 0;
-    std::deque<SharedBytes> waiting;  // Kafka handles one request of a connection at a time
-    bool is_busy = false;
-    bool is_stuck = false;  // busy for ever
-    bool is_gone = false;   // the client has left; what it has sent is still handled
-  };
+  using Connection = BrokerConnection;
   // A request to another broker that is not answered yet.
   struct Sent {
     SentRequest what;
@@ -179,6 +175,7 @@ class Broker {
   bool settle_waits(Turn& turn);
   void carry_out(Turn& turn, LogWrite write, bool is_transaction_log);
   void wake_fetches(Turn& turn);
+  void answer_due_fetches(Turn& turn);
   void maintain_logs(Turn& turn);
   void resume(Turn& turn, OperationId operation);
   void follow_roles(Turn& turn, const std::vector<RoleChange>& changes);
@@ -200,7 +197,8 @@ class Broker {
   // broker_replication.cc
   void start_replica_fetches(Instant now);
   void fetch_from(Instant now, int leader_id);
-  void take_replica_fetch(Instant now, int leader_id, const SharedBytes* answer);
+  void take_replica_fetch(Instant now, int leader_id, const SharedBytes* answer,
+                          const Replicas* led);
   void retry_replica_fetches(Instant now);
   void give_up(Turn& turn, const std::vector<std::uint64_t>& tokens);
 
@@ -237,6 +235,7 @@ class Broker {
   std::uint64_t last_token_ = 0;
   std::map<std::uint64_t, Sent> sent_;
   std::map<int, std::uint64_t> replica_fetches_;      // the one under way, by leader
+  std::map<int, FollowerSession> follower_sessions_;  // by leader
   std::map<TopicPartition, Instant> fetch_backoffs_;  // not fetched again before
 
   std::map<TopicPartition, Load> loads_;

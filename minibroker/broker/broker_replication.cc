@@ -38,7 +38,26 @@ bool has_to_begin_anew(const PartitionLog& log, const Answer& answered) {
   return answered.log_start_offset > log.log_end_offset() || !log.leader_epochs().latest();
 }
 
-void take_answer(Replica& replica, const Answer& answered) {
+void ask_for(protocol::FetchRequest& request, const TopicPartition& partition,
+             const Replica& replica) {
+  if (request.topics.empty() || request.topics.back().topic != partition.topic)
+    request.topics.emplace_back().topic = partition.topic;
+  auto& wanted = request.topics.back().partitions.emplace_back();
+  wanted.partition = partition.partition;
+  wanted.current_leader_epoch = replica.leader_epoch;
+  wanted.fetch_offset = replica.log.log_end_offset();
+  wanted.last_fetched_epoch = replica.log.leader_epochs().latest().value_or(-1);
+  wanted.log_start_offset = replica.log.log_start_offset();
+  wanted.partition_max_bytes = replica_fetch_partition_bytes_max;
+}
+
+const PartitionLog* hosted_log(const Replicas* replicas, const TopicPartition& partition) {
+  if (replicas == nullptr) return nullptr;
+  const auto found = replicas->all().find(partition);
+  return found == replicas->all().end() ? nullptr : &found->second.log;
+}
+
+void take_answer(Replica& replica, const Answer& answered, const PartitionLog* leader) {
   PartitionLog& log = replica.log;
   if (answered.diverging_epoch.epoch >= 0 || answered.diverging_epoch.end_offset >= 0) {
     truncate_to_leader(log, {answered.diverging_epoch.epoch, answered.diverging_epoch.end_offset});
@@ -47,7 +66,7 @@ void take_answer(Replica& replica, const Answer& answered) {
   }
   if (answered.records && !answered.records->bytes.empty())
     // What does not fit is fetched again from where the log ends.
-    (void)log.append_as_follower(answered.records->bytes, replica.leader_epoch);
+    (void)log.append_as_follower(answered.records->bytes, replica.leader_epoch, leader);
   replica.sync_as_configured();
   log.advance_high_watermark(std::min(answered.high_watermark, log.log_end_offset()));
   if (answered.log_start_offset > log.log_start_offset())
@@ -63,6 +82,7 @@ void Broker::start_replica_fetches(Instant now) {
   // The partitions have changed: a fetch under way does not ask for all of them.
   for (const auto& [leader, token] : replica_fetches_) sent_.erase(token);
   replica_fetches_.clear();
+  follower_sessions_.clear();
   fetch_backoffs_.clear();
   for (int leader : leaders) fetch_from(now, leader);
 }
@@ -74,34 +94,38 @@ void Broker::fetch_from(Instant now, int leader_id) {
       static_cast<std::int32_t>(to_milliseconds(settings_.replica_fetch_wait_max));
   request.min_bytes = 1;
   request.max_bytes = replica_fetch_response_bytes_max;
-  request.session_epoch = -1;
-  for (const auto& [partition, replica] : replicas_.all()) {
-    if (replica.leader_id != leader_id || fetch_backoffs_.contains(partition)) continue;
-    if (request.topics.empty() || request.topics.back().topic != partition.topic)
-      request.topics.emplace_back().topic = partition.topic;
-    auto& wanted = request.topics.back().partitions.emplace_back();
-    wanted.partition = partition.partition;
-    wanted.current_leader_epoch = replica.leader_epoch;
-    wanted.fetch_offset = replica.log.log_end_offset();
-    wanted.last_fetched_epoch = replica.log.leader_epochs().latest().value_or(-1);
-    wanted.log_start_offset = replica.log.log_start_offset();
-    wanted.partition_max_bytes = replica_fetch_partition_bytes_max;
+  FollowerSession& session = follower_sessions_[leader_id];
+  request.session_id = session.id;
+  request.session_epoch = settings_.skips_idle_partitions ? session.epoch : -1;
+  const std::set<TopicPartition> changed = std::exchange(session.changed, {});
+  if (session.id != 0) {
+    for (const TopicPartition& partition : changed)
+      if (!fetch_backoffs_.contains(partition))
+        ask_for(request, partition, replicas_.all().at(partition));
+  } else {
+    for (const auto& [partition, replica] : replicas_.all())
+      if (replica.leader_id == leader_id && !fetch_backoffs_.contains(partition))
+        ask_for(request, partition, replica);
+    if (request.topics.empty()) return;
   }
-  if (request.topics.empty()) return;
   replica_fetches_[leader_id] = request_from(now, leader_id, Purpose::replication, request,
                                              replica_fetch_version, ReplicaFetchSent{leader_id});
 }
 
-void Broker::take_replica_fetch(Instant now, int leader_id, const SharedBytes* answer) {
+void Broker::take_replica_fetch(Instant now, int leader_id, const SharedBytes* answer,
+                                const Replicas* led) {
+  FollowerSession& session = follower_sessions_[leader_id];
   replica_fetches_.erase(leader_id);
   const Instant retry = now + settings_.replica_fetch_backoff;
   if (answer == nullptr) {
+    session = {};
     for (const auto& [partition, replica] : replicas_.all())
       if (replica.leader_id == leader_id) fetch_backoffs_[partition] = retry;
     return;
   }
   const auto response =
       protocol::decode_response<protocol::FetchResponse>(*answer, replica_fetch_version).value();
+  session.go_on(response.error_code == ErrorCode::none ? response.session_id : 0);
   for (const auto& topic : response.responses)
     for (const Answer& answered : topic.partitions) {
       const TopicPartition partition{topic.topic, answered.partition_index};
@@ -112,10 +136,12 @@ void Broker::take_replica_fetch(Instant now, int leader_id, const SharedBytes* a
         replica->synced_offset = std::min(replica->synced_offset, replica->log.log_end_offset());
       } else if (answered.error_code != ErrorCode::none) {
         fetch_backoffs_[partition] = retry;
+        session = {};
         continue;
       } else {
-        take_answer(*replica, answered);
+        take_answer(*replica, answered, hosted_log(led, partition));
       }
+      if (session.id != 0) session.changed.insert(partition);
       replicas_.on_follower_changed(partition);
     }
   fetch_from(now, leader_id);
@@ -134,8 +160,10 @@ void Broker::retry_replica_fetches(Instant now) {
       continue;
     }
     const Replica* replica = replicas_.find(it->first);
-    if (replica != nullptr && replica->leader_id >= 0 && replica->leader_id != id_)
+    if (replica != nullptr && replica->leader_id >= 0 && replica->leader_id != id_) {
       leaders.insert(replica->leader_id);
+      follower_sessions_[replica->leader_id].changed.insert(it->first);
+    }
     it = fetch_backoffs_.erase(it);
   }
   // A fetch under way ends by itself; the next one asks for all partitions.

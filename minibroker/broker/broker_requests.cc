@@ -63,7 +63,7 @@ std::string client_id_of(Purpose purpose, int broker_id) {
 }
 
 void Broker::receive_answer(Turn& turn, std::uint64_t token,
-                            const std::optional<SharedBytes>& frame) {
+                            const std::optional<SharedBytes>& frame, const Replicas* sender) {
   const auto found = sent_.find(token);
   if (found == sent_.end()) return;  // it was given up
   const SentRequest sent = std::move(found->second.what);
@@ -72,7 +72,7 @@ void Broker::receive_answer(Turn& turn, std::uint64_t token,
   if (const auto* markers = std::get_if<MarkersSent>(&sent))
     take_marker_answer(turn, *markers, answer);
   else if (const auto* fetch = std::get_if<ReplicaFetchSent>(&sent))
-    take_replica_fetch(turn.now, fetch->leader_id, answer);
+    take_replica_fetch(turn.now, fetch->leader_id, answer, sender);
   else if (const auto* produce = std::get_if<ProduceVerificationSent>(&sent))
     handlers::on_produce_verified(*this, turn, produce->operation, answer);
   else if (const auto* commit = std::get_if<OffsetVerificationSent>(&sent))

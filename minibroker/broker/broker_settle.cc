@@ -9,6 +9,22 @@ namespace fencepost::minibroker {
 
 using protocol::ErrorCode;
 
+namespace {
+
+bool have_common_partition(const std::set<TopicPartition>& one,
+                           const std::set<TopicPartition>& other) {
+  const std::set<TopicPartition>& fewer = one.size() < other.size() ? one : other;
+  const std::set<TopicPartition>& more = one.size() < other.size() ? other : one;
+  return std::ranges::any_of(fewer, [&](const TopicPartition& it) { return more.contains(it); });
+}
+
+void wait_for_woken(const FetchSessions& sessions, FetchOperation& fetch) {
+  for (TopicPartition& it : sessions.add_woken(fetch.context))
+    fetch.partitions.insert(std::move(it));
+}
+
+}  // namespace
+
 void Broker::settle(Turn& turn) {
   while (settle_coordinators(turn) || settle_waits(turn)) {
   }
@@ -99,8 +115,17 @@ bool Broker::settle_waits(Turn& turn) {
   return !completed.empty();
 }
 
+// A replica appears or disappears only with new metadata, which wakes all partitions.
+void Broker::wake_sessions(const TopicPartition& partition) {
+  if (!settings_.skips_idle_partitions || fetch_sessions_.size() == 0) return;
+  if (const Replica* replica = replicas_.find(partition))
+    for (const IdleFetches& it : fetch_sessions_.wake(partition, replica->topic_id))
+      replicas_.on_idle_fetches(it);
+}
+
 void Broker::wake_fetches(Turn& turn) {
   const std::set<TopicPartition> changed = replicas_.take_changed();
+  for (const TopicPartition& partition : changed) wake_sessions(partition);
   for (const TopicPartition& partition : changed)
     if (const Replica* replica = replicas_.find(partition))
       maintenance_.on_changed(partition, replica->log, turn.now);
@@ -108,20 +133,36 @@ void Broker::wake_fetches(Turn& turn) {
       maintenance_.forget(partition);
   if (changed.empty() || fetches_.empty()) return;
   std::vector<OperationId> woken;
-  for (const auto& [id, fetch] : fetches_)
-    if (std::ranges::any_of(fetch.partitions,
-                            [&](const TopicPartition& it) { return changed.contains(it); }))
-      woken.push_back(id);
+  for (auto& [id, fetch] : fetches_) {
+    wait_for_woken(fetch_sessions_, fetch);
+    if (have_common_partition(fetch.partitions, changed)) woken.push_back(id);
+  }
   for (OperationId id : woken)
     if (handlers::answer_fetch(*this, turn, fetches_.at(id), handlers::FetchMoment::on_change))
       fetches_.erase(id);
+}
+
+void Broker::answer_due_fetches(Turn& turn) {
+  for (const TopicPartition& partition : replicas_.changed()) wake_sessions(partition);
+  std::vector<OperationId> due;
+  for (const auto& [id, fetch] : fetches_)
+    if (fetch.deadline <= turn.now) due.push_back(id);
+  for (OperationId id : due) {
+    wait_for_woken(fetch_sessions_, fetches_.at(id));
+    handlers::answer_fetch(*this, turn, fetches_.at(id), handlers::FetchMoment::at_deadline);
+    fetches_.erase(id);
+  }
 }
 
 void Broker::maintain_logs(Turn& turn) {
   for (const TopicPartition& partition : maintenance_.take_due(turn.now)) {
     Replica* replica = replicas_.find(partition);
     if (replica == nullptr) continue;
-    if (LogMaintenance::work_on(replica->log, turn.now)) replicas_.on_follower_changed(partition);
+    if (LogMaintenance::work_on(replica->log, turn.now)) {
+      replicas_.on_follower_changed(partition);
+      const auto session = follower_sessions_.find(replica->leader_id);
+      if (session != follower_sessions_.end()) session->second.changed.insert(partition);
+    }
     maintenance_.on_changed(partition, replica->log, turn.now);
   }
 }

@@ -179,6 +179,14 @@ void Replicas::on_follower_fetch(ControllerView& controller, const TopicPartitio
   watch(partition, replica);
 }
 
+void Replicas::on_idle_fetches(const IdleFetches& fetches) {
+  Replica* replica = find(fetches.partition);
+  if (replica == nullptr) return;
+  const auto found = replica->followers.find(fetches.follower_id);
+  if (found == replica->followers.end() || found->second.fetched_at >= fetches.last) return;
+  found->second.caught_up = found->second.fetched_at = fetches.last;
+}
+
 bool Replicas::is_behind(const Replica& replica, int follower_id) const {
   const auto found = replica.followers.find(follower_id);
   if (found == replica.followers.end()) return false;  // this broker

@@ -83,6 +83,8 @@ class Replicas {
   void on_follower_fetch(ControllerView& controller, const TopicPartition& partition,
                          Replica& replica, int follower_id,
                          const protocol::FetchRequest::FetchPartition& wanted, Instant now);
+  // Makes up for the calls of on_follower_fetch() that a session has left out.
+  void on_idle_fetches(const IdleFetches& fetches);
   // Strikes out the followers that have been behind for longer than replica.lag.time.max.ms.
   void shrink_in_sync_replicas(ControllerView& controller, Instant now);
   // After the follower's own log has grown or learnt a high watermark.
@@ -99,6 +101,7 @@ class Replicas {
   std::vector<CompletedWait> take_completed() { return std::exchange(completed_, {}); }
   // The partitions that grew, or whose readers may see more, since the last call.
   std::set<TopicPartition> take_changed();
+  const std::set<TopicPartition>& changed() const { return changed_; }
   // The partitions whose log has another configuration since the last call.
   std::set<TopicPartition> take_configured() { return std::exchange(configured_, {}); }
 

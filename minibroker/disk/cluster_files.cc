@@ -165,6 +165,10 @@ Result<void> ClusterFiles::recover(const ClusterSettings& settings,
         files.recover(*metadata_.metadata().image, metadata_.deleted_topics(), settings, of_disk);
     move_notes(id, std::move(of_disk), notes);
     if (!replicas) return of_broker(id, replicas.error());
+    for (auto& [partition, replica] : *replicas)
+      for (const auto& [earlier_id, earlier] : survivors)
+        if (const auto same = earlier.find(partition); same != earlier.end())
+          replica.log.share_memory_with(same->second.log);
     survivors[id] = std::move(*replicas);
   }
   return {};

@@ -39,7 +39,9 @@ ErrorCode delete_before(Broker& broker, const Turn& turn, const TopicPartition& 
   if (offset == up_to_high_watermark) offset = replica->log.high_watermark();
   if (offset < 0) return ErrorCode::offset_out_of_range;
   error = replica->log.delete_records_before(offset);
-  if (error == ErrorCode::none) broker.replicas().on_start_moved(partition);
+  if (error != ErrorCode::none) return error;
+  broker.replicas().on_start_moved(partition);
+  broker.wake_sessions(partition);
   return error;
 }
 

@@ -110,6 +110,7 @@ void fetch(Broker& broker, Turn& turn, const RequestContext& context, const Fetc
   };
   operation.context = broker.fetch_sessions().begin(request, context.api_version, follower >= 0,
                                                     find_name, turn.now);
+  if (context.identity->is_broker) operation.context.fetcher_id = follower;
   operation.body = request;
   operation.body.topics.clear();
   if (follower < 0) limit_fetch(broker, turn, context, operation.body);

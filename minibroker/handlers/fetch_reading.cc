@@ -31,6 +31,7 @@ struct FetchReader {
   int replica_id = consumer_id;
   bool is_committed_only = false;
   bool has_to_lead = true;
+  bool is_broker = false;
   std::int32_t bytes_left = 0;
   FetchReading out = {};
 
@@ -51,6 +52,7 @@ FetchReader make_reader(Broker& broker, Turn& turn, const FetchOperation& operat
   reader.is_committed_only =
       is_consumer(reader.replica_id) && request.isolation_level == read_committed;
   reader.has_to_lead = reader.is_follower() || version < any_replica_version_min;
+  reader.is_broker = operation.context.fetcher_id >= 0;
   reader.bytes_left = std::min(request.max_bytes, broker.settings().fetch_max_bytes);
   return reader;
 }
@@ -140,7 +142,17 @@ bool has_news(const Replica& replica, int follower_id) {
              replica.log.high_watermark();
 }
 
-Answer read_partition(FetchReader& reader, const FetchTarget& target) {
+// A follower outside the ISR asks for its return with every fetch. The time at which a follower was
+// last caught up can be made up for only in the sessions of the cluster's own brokers.
+bool may_be_idle(const FetchReader& reader, const Replica& replica, const Wanted& wanted) {
+  if (!reader.broker.settings().skips_idle_partitions ||
+      wanted.fetch_offset != reader.limit_of(replica.log))
+    return false;
+  return !reader.is_follower() ||
+         (reader.is_broker && std::ranges::count(replica.in_sync_replicas, reader.replica_id) > 0);
+}
+
+Answer read_partition(FetchReader& reader, const FetchTarget& target, bool& is_idle) {
   const Wanted& wanted = target.wanted;
   ErrorCode error = ErrorCode::none;
   Replica* replica = find_replica(reader, target, error);
@@ -174,6 +186,7 @@ Answer read_partition(FetchReader& reader, const FetchTarget& target) {
   if (reader.is_follower()) {
     reader.out.is_urgent |= has_news(*replica, reader.replica_id);
   }
+  is_idle = !is_diverging && may_be_idle(reader, *replica, wanted);
   return answer;
 }
 
@@ -217,11 +230,12 @@ FetchReading read_for_fetch(Broker& broker, Turn& turn, const FetchOperation& op
         missing.back().data.aborted_transactions.emplace();
       continue;
     }
-    Answer answer = read_partition(reader, target);
+    bool is_idle = false;
+    Answer answer = read_partition(reader, target, is_idle);
     reader.out.is_urgent |= answer.error_code != ErrorCode::none;
-    reader.out.answers.push_back({target.topic, target.topic_id, std::move(answer)});
+    reader.out.answers.push_back({target.topic, target.topic_id, std::move(answer), is_idle});
   }
-  reader.out.is_urgent |= reader.out.answers.empty();
+  reader.out.is_urgent |= reader.out.answers.empty() && !operation.context.has_idle_partitions;
   // To consumers, ids that no topic has are answered before partitions that a topic has not.
   if (!reader.is_follower())
     std::stable_partition(missing.begin(), missing.end(), [](const FetchAnswer& answer) {

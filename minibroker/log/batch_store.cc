@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cstring>
 
 #include "minibroker/log/own_batches.h"
 
@@ -52,6 +53,43 @@ void BatchStore::adopt(const protocol::RecordBatchHeader& header, ByteView batch
   batches_.push_back({header, std::move(owner), batch.data(), end_position()});
 }
 
+const BatchStore::Stored* BatchStore::find_same(std::int64_t base_offset, ByteView batch) const {
+  const std::size_t index = find(base_offset);
+  if (index == size()) return nullptr;
+  const Stored& stored = batches_[index];
+  const bool is_same = stored.header.size_bytes() == batch.size() &&
+                       std::memcmp(stored.data, batch.data(), batch.size()) == 0;
+  return is_same ? &stored : nullptr;
+}
+
+RecordBatchView BatchStore::append_shared(const RecordBatchView& batch, const BatchStore& other) {
+  const Stored* same = other.find_same(batch.header().base_offset, batch.bytes().view());
+  if (same == nullptr) return append(batch.bytes().view());
+  adopt(same->header, {same->data, batch.bytes().size()}, same->owner);
+  // This store may never write again, and must not keep its last chunk alive for it.
+  last_chunk_.reset();
+  return open_own(bytes(size() - 1));
+}
+
+void BatchStore::share_with(const BatchStore& other) {
+  for (Stored& stored : batches_) {
+    const ByteView batch{stored.data, stored.header.size_bytes()};
+    if (const Stored* same = other.find_same(stored.header.base_offset, batch)) {
+      stored.owner = same->owner;
+      stored.data = same->data;
+    }
+  }
+}
+
+bool BatchStore::is_contiguous(std::size_t first, std::size_t end) const {
+  if (batches_[first].owner != batches_[end - 1].owner) return false;
+  for (std::size_t index = first + 1; index < end; ++index) {
+    const Stored& before = batches_[index - 1];
+    if (batches_[index].data != before.data + before.header.size_bytes()) return false;
+  }
+  return true;
+}
+
 std::size_t BatchStore::end_position() const {
   return empty() ? 0 : batches_.back().log_position + batches_.back().header.size_bytes();
 }
@@ -72,10 +110,10 @@ SharedBytes BatchStore::range(std::size_t first, std::size_t end) const {
   if (first == end) return {};
   const Stored& head = batches_[first];
   const Stored& tail = batches_[end - 1];
-  // Between two truncations a chunk is filled without gaps, and so is a file.
-  if (head.owner == tail.owner)
+  if (is_contiguous(first, end))
     return {head.owner, {head.data, tail.data + tail.header.size_bytes()}};
   ByteVector copy;
+  copy.reserve(bytes_between(first, end));
   for (std::size_t index = first; index < end; ++index) {
     const SharedBytes batch = bytes(index);
     copy.insert(copy.end(), batch.view().begin(), batch.view().end());

@@ -1,6 +1,7 @@
 // The batches of a log, in append-only chunks that copies of the store share. A chunk is appended
 // to in place only while nobody else has done so: a copy never sees what another one wrote.
-// Batches that were read from a file stay where they were read to.
+// Batches that were read from a file stay where they were read to. The replicas of a partition
+// share the memory of the batches that they have in common.
 #pragma once
 
 #include <cstdint>
@@ -25,6 +26,11 @@ class BatchStore {
   // come with the same one lie side by side.
   void adopt(const protocol::RecordBatchHeader& header, ByteView batch,
              std::shared_ptr<const void> owner);
+  // As append(), but uses the memory of `other` if that has the same batch.
+  protocol::RecordBatchView append_shared(const protocol::RecordBatchView& batch,
+                                          const BatchStore& other);
+  // Gives up its own memory for every batch that `other` has too.
+  void share_with(const BatchStore& other);
 
   std::size_t size() const { return batches_.size(); }
   bool empty() const { return batches_.empty(); }
@@ -60,6 +66,9 @@ class BatchStore {
     std::size_t log_position = 0;  // bytes of all batches before it
   };
 
+  // Null if there is no batch with these bytes at that offset.
+  const Stored* find_same(std::int64_t base_offset, ByteView batch) const;
+  bool is_contiguous(std::size_t first, std::size_t end) const;
   std::size_t end_position() const;
   std::span<std::uint8_t> copy_into_chunk(ByteView batch);
   void start_chunk(std::size_t bytes_min);

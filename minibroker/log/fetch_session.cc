@@ -40,20 +40,30 @@ void FetchSessions::Session::put(FetchTarget target, std::int64_t high_watermark
   const Key key = key_of(target.topic, target.topic_id, target.wanted.partition);
   if (!places.emplace(key, last_place + 1).second) return;
   partitions[++last_place] = {std::move(target), high_watermark, log_start_offset};
+  active.insert(last_place);
 }
 
 void FetchSessions::Session::remove(const Key& key) {
   const auto place = places.find(key);
   if (place == places.end()) return;
   partitions.erase(place->second);
+  active.erase(place->second);
   places.erase(place);
 }
 
 void FetchSessions::Session::move_to_end(const Key& key) {
   std::uint64_t& place = places.at(key);
   auto node = partitions.extract(place);
+  active.erase(place);
   node.key() = place = ++last_place;
   partitions.insert(std::move(node));
+  active.insert(place);
+}
+
+void FetchSessions::Session::wake(std::uint64_t place, std::vector<IdleFetches>& fetches) {
+  if (!active.insert(place).second || fetcher_id < 0) return;
+  const FetchTarget& target = partitions.at(place).target;
+  fetches.push_back({{target.topic, target.wanted.partition}, fetcher_id, used});
 }
 
 // ---- a request begins
@@ -104,10 +114,12 @@ FetchContext FetchSessions::go_on(const FetchRequest& request, bool has_topic_id
   std::vector<FetchTarget> asked = targets;
   for (FetchTarget& target : targets) {
     const Key key = key_of(target.topic, target.topic_id, target.wanted.partition);
-    if (Partition* known = session.find(key))
+    if (Partition* known = session.find(key)) {
       known->target.wanted = std::move(target.wanted);
-    else
+      session.active.insert(session.places.at(key));
+    } else {
       session.put(std::move(target), -1, -1);
+    }
   }
   for (const auto& topic : request.forgotten_topics_data)
     for (const std::int32_t partition : topic.partitions)
@@ -124,9 +136,57 @@ FetchContext FetchSessions::go_on(const FetchRequest& request, bool has_topic_id
   context.kind = Kind::incremental;
   context.session_id = request.session_id;
   context.epoch = session.epoch;
-  for (const auto& [place, partition] : session.partitions)
-    context.targets.push_back(partition.target);
+  context.has_idle_partitions = session.has_idle();
+  for (const std::uint64_t place : session.active)
+    context.targets.push_back(session.partitions.at(place).target);
   return context;
+}
+
+// ---- idle partitions
+
+std::vector<IdleFetches> FetchSessions::wake(const TopicPartition& partition,
+                                             const Uuid& topic_id) {
+  std::vector<IdleFetches> fetches;
+  for (auto& [id, session] : sessions_) {
+    if (!session.has_idle()) continue;
+    const auto place = session.places.find(
+        key_of(partition.topic, session.has_topic_ids ? topic_id : Uuid(), partition.partition));
+    if (place != session.places.end()) session.wake(place->second, fetches);
+  }
+  return fetches;
+}
+
+std::vector<IdleFetches> FetchSessions::wake_all() {
+  std::vector<IdleFetches> fetches;
+  for (auto& [id, session] : sessions_)
+    if (session.has_idle())
+      for (const auto& [place, partition] : session.partitions) session.wake(place, fetches);
+  return fetches;
+}
+
+// While a request waits, its session's active partitions only grow, and keep their order.
+std::vector<TopicPartition> FetchSessions::add_woken(FetchContext& context) const {
+  std::vector<TopicPartition> woken;
+  const auto found = sessions_.find(context.session_id);
+  if (!context.has_idle_partitions || found == sessions_.end()) return woken;
+  const Session& session = found->second;
+  if (session.epoch != context.epoch || session.active.size() == context.targets.size())
+    return woken;
+  const auto key_of_target = [](const FetchTarget& it) {
+    return key_of(it.topic, it.topic_id, it.wanted.partition);
+  };
+  std::vector<FetchTarget> before = std::exchange(context.targets, {});
+  auto next = before.begin();
+  for (const std::uint64_t place : session.active) {
+    const FetchTarget& target = session.partitions.at(place).target;
+    if (next != before.end() && key_of_target(*next) == key_of_target(target)) {
+      context.targets.push_back(std::move(*next++));
+      continue;
+    }
+    context.targets.push_back(target);
+    woken.push_back({target.topic, target.wanted.partition});
+  }
+  return woken;
 }
 
 // ---- its answer
@@ -189,16 +249,25 @@ void FetchSessions::keep_news(Session& session, std::vector<FetchAnswer>& answer
     known->high_watermark = data.error_code == ErrorCode::none ? data.high_watermark : -1;
     known->log_start_offset = data.log_start_offset;
     if (has_records) session.move_to_end(key);
+    if (answer.is_idle) {
+      known->target.topic = answer.topic;  // its id may have been unknown at first
+      session.active.erase(session.places.at(key));
+    }
     return !is_new;
   });
 }
 
 std::int32_t FetchSessions::create(const FetchContext& context,
                                    const std::vector<FetchAnswer>& answers, Instant now) {
+  // A broker has one fetcher, which has given its earlier session up.
+  if (context.fetcher_id >= 0)
+    std::erase_if(sessions_,
+                  [&](const auto& entry) { return entry.second.fetcher_id == context.fetcher_id; });
   if (!make_room(context.is_from_follower, answers.size(), now)) return 0;
   Session session;
   session.has_topic_ids = context.has_topic_ids;
   session.is_from_follower = context.is_from_follower;
+  session.fetcher_id = context.fetcher_id;
   session.created = session.used = now;
   std::map<Key, const FetchTarget*> targets;
   for (const FetchTarget& target : context.targets)

@@ -1,11 +1,15 @@
 // Fetch sessions (KIP-227): a broker remembers what a reader asks for, so that the next request
 // names only what has changed, and the answer only the partitions that have something to say. The
 // slots are few; what is not used, or worth less, gives way.
+//
+// A partition whose reader has everything is idle: later requests do not read it until the request
+// names it or wake() is called for it. The broker must call wake() for every change of a log.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -32,6 +36,7 @@ struct FetchAnswer {
   std::string topic;
   Uuid topic_id;
   protocol::FetchResponse::PartitionData data;
+  bool is_idle = false;  // the same request would find nothing until the log changes
 };
 
 // What a request is part of.
@@ -48,7 +53,17 @@ struct FetchContext {
   std::int32_t epoch = 0;  // that the session has while this request is answered
   bool has_topic_ids = false;
   bool is_from_follower = false;
-  std::vector<FetchTarget> targets;
+  std::vector<FetchTarget> targets;  // without the session's idle partitions
+  bool has_idle_partitions = false;
+  int fetcher_id = -1;  // the broker of this cluster that sent it, if one did
+};
+
+// A follower's requests up to that time have left out an idle partition, of which it had
+// everything.
+struct IdleFetches {
+  TopicPartition partition;
+  int follower_id = -1;
+  Instant last;
 };
 
 class FetchSessions {
@@ -81,6 +96,12 @@ class FetchSessions {
   // What end() would leave in `answers`; nobody is told yet.
   std::vector<FetchAnswer> news_of(const FetchContext& context, std::vector<FetchAnswer> answers);
 
+  // Makes the next request of each session read that partition, or all partitions.
+  std::vector<IdleFetches> wake(const TopicPartition& partition, const Uuid& topic_id);
+  std::vector<IdleFetches> wake_all();
+  // Adds the partitions that were woken since the request arrived to its targets, and returns them.
+  std::vector<TopicPartition> add_woken(FetchContext& context) const;
+
   std::size_t size() const { return sessions_.size(); }
   // What a session asks for, by name; nothing when there is none with that id.
   std::vector<std::string> topics_of(std::int32_t session_id) const;
@@ -103,6 +124,8 @@ class FetchSessions {
   struct Session {
     std::map<Key, std::uint64_t> places = {};
     std::map<std::uint64_t, Partition> partitions = {};
+    std::set<std::uint64_t> active = {};  // the places of those that are not idle
+    int fetcher_id = -1;
     std::uint64_t last_place = 0;
     std::int32_t epoch = 1;
     bool has_topic_ids = false;
@@ -115,6 +138,8 @@ class FetchSessions {
     void put(FetchTarget target, std::int64_t high_watermark, std::int64_t log_start_offset);
     void remove(const Key& key);
     void move_to_end(const Key& key);
+    void wake(std::uint64_t place, std::vector<IdleFetches>& fetches);
+    bool has_idle() const { return active.size() < partitions.size(); }
   };
 
   static Key key_of(const std::string& topic, const Uuid& topic_id, std::int32_t partition);

@@ -151,7 +151,8 @@ void PartitionLog::write(const SharedBytes& batch, std::int32_t leader_epoch, In
   outcome.last_offset = log_end_offset_ - 1;
 }
 
-ErrorCode PartitionLog::append_as_follower(const SharedBytes& batches, std::int32_t leader_epoch) {
+ErrorCode PartitionLog::append_as_follower(const SharedBytes& batches, std::int32_t leader_epoch,
+                                           const PartitionLog* leader) {
   const Result<std::vector<RecordBatchView>> opened = protocol::open_batches(batches);
   if (!opened) return ErrorCode::corrupt_message;
   for (const RecordBatchView& batch : *opened) {
@@ -161,7 +162,8 @@ ErrorCode PartitionLog::append_as_follower(const SharedBytes& batches, std::int3
     if (batch.header().base_offset < log_end_offset_) return ErrorCode::offset_out_of_range;
     if (changes_ && batch.header().base_offset > log_end_offset_)
       changes_->copied_gaps_to = batch.header().base_offset;
-    note_stored(batches_.append(batch.bytes().view()));
+    note_stored(leader != nullptr ? batches_.append_shared(batch, leader->batches_)
+                                  : batches_.append(batch.bytes().view()));
   }
   return ErrorCode::none;
 }

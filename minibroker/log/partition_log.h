@@ -109,8 +109,10 @@ class PartitionLog {
   AppendOutcome append_marker(const MarkerRequest& marker, std::int32_t leader_epoch, Instant now);
   // Appends what the leader of `leader_epoch` sent, as it is; batches of a newer epoch end it.
   // Those before CORRUPT_MESSAGE (no batch) and OFFSET_OUT_OF_RANGE (below the log end) are
-  // appended.
-  protocol::ErrorCode append_as_follower(const SharedBytes& batches, std::int32_t leader_epoch);
+  // appended. Batches that `leader` still has share its memory.
+  protocol::ErrorCode append_as_follower(const SharedBytes& batches, std::int32_t leader_epoch,
+                                         const PartitionLog* leader = nullptr);
+  void share_memory_with(const PartitionLog& replica) { batches_.share_with(replica.batches_); }
 
   // Moves the high watermark up, at most to the log end; never down.
   void advance_high_watermark(std::int64_t offset);

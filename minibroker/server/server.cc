@@ -464,6 +464,7 @@ Result<Server> Server::listen(ClusterSettings cluster, ServerSettings settings) 
   const WallClock clock;
   cluster.start = clock.now();
   cluster.connections_keep_order = true;
+  cluster.skips_idle_partitions = true;
   std::shared_ptr<FileStorage> storage;
   Result<Cluster> started =
       start_cluster(cluster, settings.data_directory, settings.notice, storage);

@@ -309,7 +309,8 @@ void World::deliver_to_broker(Message message) {
   } else {
     std::optional<SharedBytes> answer;
     if (message.kind == MessageKind::response) answer = message.frame.flatten();
-    node.broker.receive_answer(turn, static_cast<std::uint64_t>(message.correlation_id), answer);
+    node.broker.receive_answer(turn, static_cast<std::uint64_t>(message.correlation_id), answer,
+                               &replicas(connection->second.to_broker));
   }
   collect(message.to_broker);
 }

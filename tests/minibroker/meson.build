@@ -4,6 +4,7 @@ minibroker_tests = files(
   'config_keys_test.cc',
   'configuration_test.cc',
   'era_test.cc',
+  'idle_partitions_test.cc',
   'reading_test.cc',
   'reassignment_test.cc',
   'two_phase_commit_test.cc',

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "minibroker/config/configuration.h"
+#include "minibroker/sim/world.h"
 #include "protocol/messages/alter_client_quotas.h"
 #include "protocol/messages/alter_user_scram_credentials.h"
 #include "protocol/messages/create_acls.h"
@@ -150,6 +151,21 @@ TEST_CASE("A cluster goes on with what is on its disks", "[disk]") {
   CHECK(bench.world.call(1, again, 7).topics.at(0).error_code == ErrorCode::topic_already_exists);
   again.topics.at(0).name = "newer";
   CHECK(bench.world.call(1, again, 7).topics.at(0).topic_id != topic_id);
+}
+
+TEST_CASE("Replicas share the memory of their batches after a restart too", "[disk][memory]") {
+  const auto storage = std::make_shared<MemoryStorage>();
+  {
+    FilesBench before(storage, 3);
+    REQUIRE(before.produce("one") == ErrorCode::none);
+    REQUIRE(before.world.cluster.sync().ok());
+  }
+  const FilesBench after(storage, 3);
+  const auto first_batch_on = [&](int id) {
+    return after.world.cluster.world().replicas(id).all().at({"state", 0}).log.batches().bytes(0);
+  };
+  CHECK(first_batch_on(2).data() == first_batch_on(1).data());
+  CHECK(first_batch_on(3).data() == first_batch_on(1).data());
 }
 
 TEST_CASE("An open transaction is still open after a restart, and can be ended either way",
