@@ -107,6 +107,8 @@ void AsyncProcessor::start_task(const TopicPartition& input) {
   };
   const auto task = std::make_shared<PartitionTask>(executor_, services_, std::move(options), live,
                                                     std::move(make_store), kept_[input]);
+  if (const auto learned = limits_.find(input); learned != limits_.end())
+    task->state()->limits = learned->second;
   tasks_[input] = task;
   asio::co_spawn(executor_, task->run(),
                  [this, task](const std::exception_ptr& thrown, const Result<void>& ended) {
@@ -130,6 +132,7 @@ asio::awaitable<void> AsyncProcessor::stop_tasks(Partitions partitions, bool is_
   for (const TopicPartition& input : partitions) {
     co_await tasks_.at(input)->wait_until_stopped();
     if (may_return) kept_[input] = tasks_.at(input)->state();
+    limits_.insert_or_assign(input, tasks_.at(input)->state()->limits);
     tasks_.erase(input);
   }
   joins_at_revocation_ = membership_.joins();

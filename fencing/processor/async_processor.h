@@ -57,6 +57,9 @@ class AsyncProcessor {
   Tasks tasks_;
   // Of partitions that were lost, or revoked by an eager rebalance, until the next assignment.
   std::map<TopicPartition, std::shared_ptr<PartitionState>> kept_;
+  // Outlive the tasks. A slow flush can get this member evicted, and without the limit that it
+  // taught, the same flush would do so again each time the partition returns.
+  std::map<TopicPartition, FlushLimits> limits_;
   int joins_at_revocation_ = 0;
   std::optional<Error> failure_;  // of the first task that failed
   bool has_ended_ = false;

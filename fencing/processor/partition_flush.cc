@@ -77,10 +77,13 @@ asio::awaitable<PartitionTask::Next> PartitionTask::flush(bool is_last) {
     // A store without transactions commits its offset only at its own interval.
     is_offset_owed_ = (has_snapshots || must_flush_) && !store_->is_transactional();
   }
-  if (!is_last) co_return after_flush(outcome, clock_.now() - begin);
+  const Duration elapsed = clock_.now() - begin;
+  if (!is_last) co_return after_flush(outcome, elapsed);
   // The next owner meets whatever else went wrong.
   if (outcome.ok() || outcome.status == WriteStatus::fenced)
-    after_flush(outcome, clock_.now() - begin);
+    after_flush(outcome, elapsed);
+  else if (state_->limits.after_failure(steps_.size(), elapsed))
+    warn_of_slow_flush(steps_.size(), elapsed);
   reporter_.info("given up, " + std::string(to_string(outcome.status)) +
                  (outcome.text.empty() ? "" : ": " + outcome.text));
   co_return Next::go_on;

@@ -95,6 +95,21 @@ TEST_CASE("A worker does not exit when it cannot tell whether its snapshot parti
   CHECK(report.paths.at("fault: partition added").runs == 1);
 }
 
+TEST_CASE("Two workers do not evict each other for ever with flushes that a quota slows down",
+          "[simulation]") {
+  const SimulationReport report = simulate({.runs = 1, .seed = GENERATE(11189U, 12391U)});
+  INFO(to_string(report));
+  CHECK(report.paths.at("flush: shrunk after a slow one").runs == 1);
+  CHECK(report.paths.at("group: partition lost").runs == 1);
+}
+
+TEST_CASE("A dead letter is no surplus while the marker of its lost snapshot is on its way",
+          "[simulation]") {
+  const SimulationReport report = simulate({.runs = 1, .seed = 7133});
+  INFO(to_string(report));
+  CHECK(report.paths.at("fault: snapshot tail lost").runs == 1);
+}
+
 TEST_CASE("Without the fence, an offset behind the snapshots does not stay there", "[simulation]") {
   SimulationOptions options{.runs = 1, .seed = 10, .fence = fencing::Fence::none};
   options.faults = std::vector{10};

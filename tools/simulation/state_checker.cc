@@ -220,8 +220,9 @@ void StateChecker::compare(const protocol::Record& snapshot, std::int64_t input_
 
 // A partition that has not been added yet counts as empty.
 bool StateChecker::is_fully_seen(const LogHistory& history) const {
-  // Retention moves the last stable offset past the records that it deletes, decided or not.
-  if (has_fault(context_.plan, FaultKind::retention) && history.has_open_transaction())
+  // Retention and a lost tail move the last stable offset past records, decided or not.
+  if ((has_fault(context_.plan, FaultKind::retention) || history.has_lost_records()) &&
+      history.has_open_transaction())
     return false;
   const auto state = context_.cluster.partition(history.partition().topic, partition_, 0);
   return !state || (state->leader_id >= 0 && state->log_end_offset == history.end_offset() &&
