@@ -131,6 +131,11 @@ void print_json(const Outcome& outcome) {
                             {"answers", outcome.answers()},
                             {"equalAnswers", outcome.equal_answers()}};
   summary["differingSeeds"] = outcome.differing_seeds;
+  summary["completePrograms"] = outcome.complete_programs();
+  summary["stoppedPrograms"] = outcome.stopped_seeds.size();
+  summary["stoppedSeeds"] = outcome.stopped_seeds;
+  summary["retriedPrograms"] = outcome.retried_seeds.size();
+  summary["retriedSeeds"] = outcome.retried_seeds;
   summary["offers"] = nlohmann::json::array();
   for (const conform::OfferDifference& it : outcome.offers)
     summary["offers"].push_back(
@@ -148,6 +153,10 @@ void print_json(const Outcome& outcome) {
   fmt::print("{}\n", escape_json_controls(summary.dump()));
 }
 
+void print_seeds(std::string_view title, const std::vector<std::uint64_t>& seeds) {
+  if (!seeds.empty()) fmt::print("\n{}: {}\n", title, fmt::join(seeds, " "));
+}
+
 void print_text(const Outcome& outcome, const conform::Names& names) {
   fmt::print("\n{}", to_text(table_of(outcome)));
   for (const conform::OfferDifference& it : outcome.offers)
@@ -160,10 +169,19 @@ void print_text(const Outcome& outcome, const conform::Names& names) {
                protocol::to_string(step.api), step.version, difference.step, names.one,
                escape_controls(difference.one), names.other, escape_controls(difference.other));
   }
-  if (!outcome.differing_seeds.empty())
-    fmt::print("\nseeds that differ: {}\n", fmt::join(outcome.differing_seeds, " "));
-  fmt::print("\n{} of {} programs equal to the end; {} of {} answers equal\n",
-             outcome.equal_programs, outcome.programs, outcome.equal_answers(), outcome.answers());
+  print_seeds("seeds that stopped early", outcome.stopped_seeds);
+  print_seeds("seeds that needed a retry", outcome.retried_seeds);
+  print_seeds("seeds that differ", outcome.differing_seeds);
+  if (!outcome.stopped_seeds.empty())
+    fmt::print(
+        "\nA program stops early when a result depends on random member ids, or a transaction\n"
+        "stays busy on both sides. Its remaining steps are not compared.\n");
+  fmt::print(
+      "\n{} of {} programs equal to the end, {} stopped early, {} retried, {} different; {} of {} "
+      "responses equal\n",
+      outcome.complete_programs(), outcome.programs, outcome.stopped_seeds.size(),
+      outcome.retried_seeds.size(), outcome.differing_seeds.size(), outcome.equal_answers(),
+      outcome.answers());
 }
 
 // The shortest differing program, to the file or behind everything else.
@@ -193,7 +211,7 @@ Result<Outcome> play_all(const ConformOptions& options, const Sides& sides) {
   const bool shows_progress = isatty(STDERR_FILENO) != 0;
   Outcome outcome =
       conform::run_match(sides.one, sides.other, options.match, [&](int programs, int equal) {
-        if (shows_progress) complain("\r{} programs, {} equal", programs, equal);
+        if (shows_progress) complain("\r{} programs, {} without a difference", programs, equal);
       });
   if (shows_progress) complain("\r\x1b[K");
   return outcome;
@@ -242,6 +260,25 @@ int run(ConformOptions options) {
   return exit_code;
 }
 
+void add_match_options(CLI::App& conform, conform::MatchOptions& match) {
+  conform.add_option("--seed", match.seed, "Seed of the first program")
+      ->check(CLI::NonNegativeNumber)
+      ->capture_default_str();
+  conform.add_option("--programs", match.programs, "Number of programs (request sequences)")
+      ->check(CLI::PositiveNumber)
+      ->capture_default_str();
+  conform.add_option("--steps", match.steps, "Number of steps per program")
+      ->check(CLI::PositiveNumber)
+      ->capture_default_str();
+  conform
+      .add_option("--retries", match.retries,
+                  "Run a differing program again up to this many times; it counts as retried")
+      ->check(CLI::NonNegativeNumber);
+  conform.add_flag_callback(
+      "--no-shrink", [&match] { match.shrink_plays_max = 0; },
+      "Report a differing program without shortening it");
+}
+
 }  // namespace
 
 void add_conform(CLI::App& app, int& exit_code) {
@@ -265,19 +302,7 @@ void add_conform(CLI::App& app, int& exit_code) {
       ->add_option("-c,--config", options->opponent.configuration,
                    "Kafka broker setting for the minibroker, as key=value")
       ->excludes(against);
-  conform->add_option("--seed", options->match.seed, "Seed of the first program")
-      ->check(CLI::NonNegativeNumber)
-      ->capture_default_str();
-  conform
-      ->add_option("--programs", options->match.programs, "Number of programs (request sequences)")
-      ->check(CLI::PositiveNumber)
-      ->capture_default_str();
-  conform->add_option("--steps", options->match.steps, "Number of steps per program")
-      ->check(CLI::PositiveNumber)
-      ->capture_default_str();
-  conform->add_flag_callback(
-      "--no-shrink", [options] { options->match.shrink_plays_max = 0; },
-      "Report a differing program without shortening it");
+  add_match_options(*conform, options->match);
   conform->add_option("--replay", options->replay_file, "Replay the program in this file");
   conform->add_option("--out", options->output_file,
                       "Write the shortest differing program to this file");
@@ -287,7 +312,7 @@ void add_conform(CLI::App& app, int& exit_code) {
                    "Run programs with broker failures (default: 5) on throw-away clusters from "
                    "this Kafka distribution or folder of jars")
       ->excludes("--bootstrap", "--against", "--feature", "--config", "--steps", "--command-config",
-                 "-X", "--proxy", "--timeout");
+                 "-X", "--proxy", "--timeout", "--retries");
   conform->callback([options, conform, &exit_code] {
     const ConformOptions& it = *options;
     std::optional<int> programs;

@@ -18,6 +18,9 @@ class Match {
 
   void take(const Program& program) {
     Played played = play_under_new_names(program);
+    int retries = 0;
+    for (; played.difference && !played.is_interrupted && retries < options_.retries; ++retries)
+      played = play_under_new_names(program);
     outcome_.is_interrupted = played.is_interrupted;
     if (played.is_interrupted) return;
     ++outcome_.programs;
@@ -28,6 +31,10 @@ class Match {
     if (outcome_.unsent.empty()) outcome_.unsent = played.unsent;
     if (!played.difference) {
       ++outcome_.equal_programs;
+      if (retries > 0 || played.is_retried)
+        outcome_.retried_seeds.push_back(program.seed);
+      else if (played.is_stopped)
+        outcome_.stopped_seeds.push_back(program.seed);
       return;
     }
     outcome_.differing_seeds.push_back(program.seed);
@@ -65,6 +72,10 @@ class Match {
 };
 
 }  // namespace
+
+int Outcome::complete_programs() const {
+  return equal_programs - static_cast<int>(stopped_seeds.size() + retried_seeds.size());
+}
 
 int Outcome::equal_answers() const {
   int count = 0;

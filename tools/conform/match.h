@@ -16,6 +16,7 @@ struct MatchOptions {
   int shrink_plays_max = 400;  // of one program; 0: as it was found
   int shrink_max = 5;          // how many differing programs are made short, one an API
   std::string run_name;        // names of this run begin with it; no other run may have had it
+  int retries = 0;             // how often a program that differs is run again
 };
 
 struct Found {
@@ -34,12 +35,17 @@ struct Outcome {
   std::map<protocol::ApiKey, Tally> tallies;
   std::vector<OfferDifference> offers;
   int programs = 0;
-  int equal_programs = 0;
+  int equal_programs = 0;    // those without a difference, also the stopped and the retried ones
   std::vector<Found> found;  // the shortest first
   std::string unsent;        // a request of a program that cannot be written: a mistake of ours
   bool is_interrupted = false;
   std::vector<std::uint64_t> differing_seeds;
+  // A program is in at most one list of seeds. One that was retried and then stopped is retried.
+  std::vector<std::uint64_t> stopped_seeds;
+  std::vector<std::uint64_t> retried_seeds;
 
+  // The programs that were equal to their last step at the first attempt.
+  int complete_programs() const;
   int answers() const;
   int equal_answers() const;
   bool is_equal() const { return equal_programs == programs && offers.empty(); }

@@ -67,7 +67,10 @@ class Play {
   }
 
   Played run() {
-    for (std::size_t i = 0; i < program_.steps.size() && goes_on(); ++i) step(i);
+    std::size_t next = 0;
+    for (; next < program_.steps.size() && goes_on(); ++next) step(next);
+    played_.is_stopped =
+        !played_.difference && is_stuck_ && (played_.is_stopped || next < program_.steps.size());
     played_.is_interrupted = is_interrupted();
     return std::move(played_);
   }
@@ -147,6 +150,7 @@ class Play {
     if (player.side().is_simulated()) return;
     const Instant deadline = player.side().now() + lag_max;
     while (answers[slower] && answers[slower]->is_busy && player.side().now() < deadline) {
+      played_.is_retried = true;
       player.begin(step);
       answers[slower] = player.take(Player::connection_of(step), answer_time_max);
     }
@@ -170,7 +174,7 @@ class Play {
   void compare(std::size_t index, const Answers& answers) {
     if (answers[0]) played_.exchanges[index] = {answers[0]->request, answers[0]->text};
     if (!answers[0] && !answers[1]) return;
-    const std::string none = "no answer yet";
+    const std::string none = "no response yet";
     const std::string one = answers[0] ? answers[0]->text : none;
     const std::string other = answers[1] ? answers[1]->text : none;
     const bool is_sent =
@@ -185,7 +189,10 @@ class Play {
                               step.body.find(classic_group) != std::string::npos);
     if (one != other && is_same_but_for_chance(step, one, other, is_mixed_)) {
       is_stuck_ = true;  // from here on the two groups go different ways
-    } else if (one != other) {
+      played_.is_stopped = true;
+      return;
+    }
+    if (one != other) {
       played_.difference = Difference{index, one, other};
       ++tally.different;
       return;

@@ -39,6 +39,8 @@ struct Played {
   std::optional<Difference> difference;  // the first; nothing is sent after it
   std::string unsent;                    // the first request that its version cannot carry
   bool is_interrupted = false;
+  bool is_stopped = false;  // nothing differed, but the rest of the program could not be compared
+  bool is_retried = false;  // a request was sent again to one side only, which was still busy
 };
 
 // Names of the play begin with `prefix`, which nothing on either side may have used before.
