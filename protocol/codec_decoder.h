@@ -178,7 +178,8 @@ class Decoder {
       last_tag = tag;
       const std::uint32_t size = reader_.unsigned_varint();
       if (!reader_.failed() && size > reader_.remaining())
-        reader_.fail("a tagged field of " + std::to_string(size) + " bytes");
+        reader_.fail("a tagged field of " + std::to_string(size) +
+                     " bytes is longer than the remaining input");
       if (reader_.failed()) break;
       observer_.tag(tag, tag_at, size, size_at);
       if (!tagged_field(table, out, {tag, size}, context)) return false;
@@ -198,7 +199,7 @@ class Decoder {
       observer_.enter(field.name);
       if (tagged_value(field, field.in(out), context) && reader_.offset() != end)
         reader_.fail("tagged field " + std::to_string(tag.number) +
-                     " does not end where its size says");
+                     " does not match its declared size");
       if (reader_.failed()) reader_.prefix_field(field.name);
       return !reader_.failed();
     }

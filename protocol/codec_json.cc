@@ -126,7 +126,8 @@ class JsonReader {
   }
   bool uuid(void* out, const JsonValue& in) {
     const std::optional<std::string> text = in.text();
-    return take<Uuid>(out, text ? parse_uuid(*text) : std::nullopt, "22 letters of base64");
+    return take<Uuid>(out, text ? parse_uuid(*text) : std::nullopt,
+                      "a UUID of 22 base64 characters");
   }
   bool array(const ValueType& type, void* out, const JsonValue& in, const Context& context) {
     if (!in.is_array()) return refuse("should be an array");

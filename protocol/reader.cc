@@ -85,7 +85,7 @@ std::int32_t Reader::compact_length() {
   const std::uint32_t length_plus_one = unsigned_varint();
   if (failed()) return -1;
   if (length_plus_one > std::uint32_t{std::numeric_limits<std::int32_t>::max()}) {
-    fail("a length of " + std::to_string(length_plus_one));
+    fail("an invalid length of " + std::to_string(length_plus_one));
     return -1;
   }
   return static_cast<std::int32_t>(length_plus_one) - 1;
@@ -94,11 +94,11 @@ std::int32_t Reader::compact_length() {
 std::int32_t Reader::checked_length(std::int32_t length) {
   if (failed()) return -1;
   if (length < -1) {
-    fail("a length of " + std::to_string(length));
+    fail("an invalid length of " + std::to_string(length));
     return -1;
   }
   if (length > 0 && static_cast<std::size_t>(length) > remaining()) {
-    fail("a length of " + std::to_string(length) + ", " + std::to_string(remaining()) +
+    fail("an invalid length of " + std::to_string(length) + ", " + std::to_string(remaining()) +
          " bytes are left");
     return -1;
   }
@@ -108,7 +108,7 @@ std::int32_t Reader::checked_length(std::int32_t length) {
 std::int32_t Reader::string_length(bool compact) {
   const std::int32_t length = checked_length(compact ? compact_length() : int16());
   if (length > std::numeric_limits<std::int16_t>::max()) {
-    fail("a string of " + std::to_string(length) + " bytes, 32767 is the most");
+    fail("a string of " + std::to_string(length) + " bytes; the limit is 32767");
     return -1;
   }
   return length;

@@ -5,8 +5,11 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdio>
+#include <initializer_list>
+#include <optional>
 #include <string>
 #include <system_error>
+#include <utility>
 #include <vector>
 
 #include "tools/cli/complain.h"
@@ -20,6 +23,7 @@
 #include "tools/commands/encode.h"
 #include "tools/commands/explore.h"
 #include "tools/commands/grade.h"
+#include "tools/commands/help.h"
 #include "tools/commands/labs.h"
 #include "tools/commands/probe.h"
 #include "tools/commands/recover.h"
@@ -41,15 +45,29 @@ int exit_code_with_output(int exit_code) {
   return exit_code == exit_held ? exit_not_held : exit_code;
 }
 
-// The arguments in reverse order, as CLI11 takes them.
-std::vector<std::string> parser_arguments(int argc, char** argv) {
+std::vector<std::string> command_arguments(int argc, char** argv) {
   std::vector<std::string> arguments(argv + std::min(argc, 1), argv + argc);
   if (!arguments.empty() && arguments.front() == "txn") {
     arguments = txn::normalize_arguments({arguments.begin() + 1, arguments.end()});
     arguments.insert(arguments.begin(), "txn");
   }
-  std::ranges::reverse(arguments);
   return arguments;
+}
+
+// The help lists the commands in this order, grouped by who needs them.
+void add_commands(CLI::App& app, int& exit_code) {
+  using Add = void (*)(CLI::App&, int&);
+  const auto add_group = [&](const std::string& purpose, std::initializer_list<Add> commands) {
+    for (const Add add : commands) {
+      add(app, exit_code);
+      app.get_subcommands([](CLI::App*) { return true; }).back()->group("Commands for " + purpose);
+    }
+  };
+  add_group("testing an application", {add_check, add_serve});
+  add_group("operating a cluster", {add_probe, add_txn, add_decode, add_encode, add_api});
+  add_group("learning and teaching", {add_course, add_labs, add_run, add_explore, add_grade});
+  add_group("services built on fencing::Processor", {add_worker, add_torture, add_recover});
+  add_group("measuring Fencepost itself", {add_conform, add_bench});
 }
 
 }  // namespace
@@ -58,30 +76,25 @@ std::vector<std::string> parser_arguments(int argc, char** argv) {
 
 int main(int argc, char** argv) {
   using namespace fencepost::tools;
-  CLI::App app("A Kafka transaction client and a deterministic Kafka cluster to test it against",
+  CLI::App app("A deterministic Kafka cluster for tests, and tools for Kafka transactions",
                "fencepost");
+  set_up_help(app);
   app.require_subcommand(1);
   int exit_code = exit_held;
-  app.set_version_flag("--version", FENCEPOST_VERSION);
-  add_check(app, exit_code);
-  add_run(app, exit_code);
-  add_labs(app, exit_code);
-  add_explore(app, exit_code);
-  add_course(app, exit_code);
-  add_grade(app, exit_code);
-  add_serve(app, exit_code);
-  add_decode(app, exit_code);
-  add_encode(app, exit_code);
-  add_api(app, exit_code);
-  add_txn(app, exit_code);
-  add_probe(app, exit_code);
-  add_recover(app, exit_code);
-  add_conform(app, exit_code);
-  add_worker(app, exit_code);
-  add_torture(app, exit_code);
-  add_bench(app, exit_code);
+  app.set_version_flag("--version", FENCEPOST_VERSION, "Print the version and exit");
+  add_commands(app, exit_code);
+  // Set last, because subcommands would inherit it.
+  app.footer(
+      "Run `fencepost help COMMAND` for a command's options. To begin:\n"
+      "  fencepost check --input in --output out -- YOUR_PROGRAM\n"
+      "  fencepost probe --bootstrap HOST:PORT --group STUCK_GROUP\n"
+      "  fencepost course");
   try {
-    app.parse(parser_arguments(argc, argv));
+    std::vector<std::string> arguments = command_arguments(argc, argv);
+    if (const std::optional<int> replied = reply_to_command_name(app, arguments))
+      return exit_code_with_output(*replied);
+    std::ranges::reverse(arguments);  // as CLI11 takes them
+    app.parse(std::move(arguments));
   } catch (const CLI::ParseError& error) {
     return exit_code_with_output(app.exit(error) == 0 ? exit_held : exit_wrong_input);
   } catch (const std::system_error&) {

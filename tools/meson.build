@@ -25,7 +25,8 @@ scenario_dependencies = [minibroker_server, client, fencing, real_cluster_depend
   dependency('fmt'), dependency('yaml-cpp'), dependency('nlohmann_json')]
 # The tables have names of their own for the types of arguments.
 verbs_lib = static_library('verbs', 'scenario/verbs/actor_verb_table.cc', 'scenario/verbs/verbs.cc',
-  'scenario/verbs/operator_verb_table.cc', 'scenario/verbs/world_verb_table.cc', dependencies: scenario_dependencies)
+  'scenario/verbs/operator_verb_table.cc', 'scenario/verbs/processor_verb_table.cc',
+  'scenario/verbs/world_verb_table.cc', dependencies: scenario_dependencies)
 scenario_lib = static_library('scenario', scenario_sources, link_with: verbs_lib, cpp_args: inlined,
   dependencies: scenario_dependencies, override_options: hardly_optimised)
 scenario = declare_dependency(link_with: scenario_lib, dependencies: scenario_dependencies)
@@ -80,6 +81,7 @@ tools_sources += files(
   'commands/grade.cc',
   'commands/course.cc',
   'main.cc',
+  'commands/help.cc',
   'commands/probe.cc',
   'commands/recover.cc',
   'commands/run.cc',

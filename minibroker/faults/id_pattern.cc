@@ -7,7 +7,8 @@ namespace fencepost::minibroker::sim {
 Result<IdPattern> IdPattern::parse(const std::string& text) {
   auto compiled = std::make_shared<const re2::RE2>(text, re2::RE2::Quiet);
   if (!compiled->ok())
-    return invalid_argument("is not a regular expression such as relay-.*: " + compiled->error());
+    return invalid_argument("is not a valid regular expression (an example is relay-.*): " +
+                            compiled->error());
   return IdPattern(std::move(compiled));
 }
 

@@ -72,7 +72,7 @@ void Credentials::add_to(Digest& digest) const {
 Result<std::pair<std::string, std::string>> parse_user(std::string_view text) {
   const std::size_t colon = text.find(':');
   if (colon == std::string_view::npos || colon == 0 || colon + 1 == text.size())
-    return invalid_argument("a user is written name:password");
+    return invalid_argument("write a user as name:password");
   return std::pair(std::string(text.substr(0, colon)), std::string(text.substr(colon + 1)));
 }
 

@@ -112,8 +112,8 @@ Result<void> Connection::hand_over_frames() {
 std::string Connection::reason_of_end(const asio::error_code& error) const {
   if (error != asio::error::eof) return error.message();
   if (reader_.pending_bytes() == 0) return {};
-  return "the client left in the middle of a frame, after " +
-         std::to_string(reader_.pending_bytes()) + " bytes of it";
+  return "the client disconnected in the middle of a frame, after " +
+         std::to_string(reader_.pending_bytes()) + " bytes";
 }
 
 // Turns the next answers into what goes over the network. False when there is nothing.

@@ -24,14 +24,14 @@ int first_reserved_descriptor() {
 
 std::string ConnectionLimits::refusal_of(const std::string& address, int descriptor) const {
   if (descriptor >= first_reserved_)
-    return "the process may open few files more (ulimit -n), and its logs need them";
+    return "too few file descriptors are left for the logs; raise ulimit -n";
   if (addresses_.size() >= connections_max_)
     return "max.connections is " + std::to_string(connections_max_);
   const auto found = counts_.find(address);
   const int count = found == counts_.end() ? 0 : found->second;
   if (count >= per_address_max_)
     return "max.connections.per.ip is " + std::to_string(per_address_max_) + ", and " + address +
-           " has as many";
+           " has reached that limit";
   return {};
 }
 

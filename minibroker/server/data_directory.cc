@@ -32,8 +32,8 @@ Result<DataDirectory> DataDirectory::open(const std::string& path, int broker_co
     out.disks[id] = std::make_shared<StorageFolder>(*storage, folder_of(id));
   }
   if ((*storage)->exists(folder_of(broker_count + 1)))
-    return invalid_argument(path + " is that of more than " + std::to_string(broker_count) +
-                            " brokers");
+    return invalid_argument(path + " holds the data of more than " + std::to_string(broker_count) +
+                            " brokers; raise --brokers, or use another directory");
   return out;
 }
 

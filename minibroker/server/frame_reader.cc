@@ -57,8 +57,8 @@ Result<std::optional<SharedBytes>> FrameReader::next() {
   const auto size = static_cast<std::size_t>(std::max(length, 0));
   if (length < 0 || size < frame_bytes_min_ || size > frame_bytes_max_) {
     return Error{ErrorKind::malformed,
-                 "a frame of " + std::to_string(length) + " bytes; possible are " +
-                     std::to_string(frame_bytes_min_) + " to " + std::to_string(frame_bytes_max_),
+                 "a frame of " + std::to_string(length) + " bytes; the size must be between " +
+                     std::to_string(frame_bytes_min_) + " and " + std::to_string(frame_bytes_max_),
                  0,
                  {}};
   }

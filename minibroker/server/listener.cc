@@ -38,13 +38,13 @@ Result<std::vector<ListenerSettings>> listeners_of(const ServerSettings& setting
   if (listeners.empty())
     listeners.push_back({security::Protocol::plaintext, settings.host, settings.port});
   if (settings.advertised_port && listeners.size() > 1)
-    return invalid_argument("an advertised port is that of one listener, and there are " +
+    return invalid_argument("an advertised port needs exactly one listener, but there are " +
                             std::to_string(listeners.size()));
   std::set<std::string> names;
   for (ListenerSettings& listener : listeners) {
     if (listener.name.empty()) listener.name = to_string(listener.protocol);
     if (!names.insert(listener.name).second)
-      return invalid_argument("there are two listeners for " + listener.name);
+      return invalid_argument("two listeners have the name " + listener.name);
     if (!settings.advertised_host.empty()) listener.advertised_host = settings.advertised_host;
     if (listener.advertised_host.empty()) listener.advertised_host = listener.host;
     if (settings.advertised_port) listener.advertised_port = settings.advertised_port;
@@ -53,7 +53,7 @@ Result<std::vector<ListenerSettings>> listeners_of(const ServerSettings& setting
         return checked.error();
     if (is_every_address(listener.advertised_host))
       return invalid_argument("no client can connect to " + listener.advertised_host +
-                              "; name the host that they are to connect to (--advertised-host)");
+                              "; set the host that clients should use with --advertised-host");
   }
   return listeners;
 }
@@ -68,7 +68,7 @@ Result<ListenerSettings> parse_listener(std::string_view text) {
   }
   std::vector<std::string_view> names;
   for (const auto it : security::protocols) names.push_back(to_string(it));
-  return not_a_listener(text, "the protocol can be PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL" +
+  return not_a_listener(text, "the protocol must be PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL" +
                                   did_you_mean(name, names));
 }
 

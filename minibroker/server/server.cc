@@ -281,7 +281,8 @@ void Server::Loop::accept(Door& door) {
       accepted(door, std::move(socket));
       return accept(door);
     }
-    debug("broker " + std::to_string(door.broker_id) + " cannot accept: " + error.message());
+    debug("broker " + std::to_string(door.broker_id) +
+          " cannot accept a connection: " + error.message());
     door.retry.expires_after(accept_retry);
     door.retry.async_wait([this, &door](asio::error_code retry_error) {
       if (!retry_error) accept(door);
@@ -343,7 +344,7 @@ void Server::Loop::sweep_guests() {
     std::vector<std::shared_ptr<Connection>> late;
     for (const auto& [key, guest] : guests_)
       if (guest.until <= clock_.now()) late.push_back(guest.connection);
-    for (const auto& connection : late) connection->end("TLS was not established in time");
+    for (const auto& connection : late) connection->end("the TLS handshake timed out");
     if (!guests_.empty()) sweep_guests();
   });
 }

@@ -26,7 +26,8 @@ constexpr std::uint8_t lz4_independent_flag = 0x20;  // in the byte behind the m
 constexpr std::size_t zlib_chunk_bytes_max = std::numeric_limits<uInt>::max();
 
 Error too_large(std::size_t unpacked_bytes_max) {
-  return malformed("unpacks to more than " + std::to_string(unpacked_bytes_max) + " bytes", 0);
+  return malformed(
+      "the data decompresses to more than " + std::to_string(unpacked_bytes_max) + " bytes", 0);
 }
 
 // Output of a streaming decompressor. It grows with what comes out and stops one byte above the
@@ -80,7 +81,8 @@ struct EndInflate {
 // Several gzip members may follow one another, and what is behind the last and begins no other is
 // left alone, as Java's GZIPInputStream reads them.
 Result<ByteVector> decompress_gzip(ByteView bytes, std::size_t limit) {
-  if (bytes.size() > zlib_chunk_bytes_max) return malformed("more gzip data than can be read", 0);
+  if (bytes.size() > zlib_chunk_bytes_max)
+    return malformed("the gzip data is too large to decompress", 0);
   z_stream stream{};
   CHECK(inflateInit2(&stream, gzip_window_bits) == Z_OK);
   const std::unique_ptr<z_stream, EndInflate> guard(&stream);
@@ -106,7 +108,8 @@ Result<ByteVector> decompress_gzip(ByteView bytes, std::size_t limit) {
       inflateGetHeader(&stream, &header);
     } else if (status != Z_OK) {
       if (!is_first && header.done != 1) return out.take();
-      return malformed(stream.avail_in == 0 ? "gzip data is cut off" : "not gzip data", offset);
+      return malformed(stream.avail_in == 0 ? "the gzip data is truncated" : "not gzip data",
+                       offset);
     }
   }
 }
@@ -143,9 +146,9 @@ Result<ByteVector> decompress_lz4(ByteView bytes, std::size_t limit) {
   // The library would also skip frames of other kinds.
   if (bytes.size() < lz4_magic.size() ||
       !std::ranges::equal(bytes.first(lz4_magic.size()), lz4_magic))
-    return malformed("not lz4 data: no frame of it", 0);
+    return malformed("not lz4 data: the frame header is missing", 0);
   if (bytes.size() > lz4_magic.size() && (bytes[lz4_magic.size()] & lz4_independent_flag) == 0)
-    return malformed("lz4 blocks that depend on one another, which Kafka does not read",
+    return malformed("the lz4 frame uses dependent blocks, which Kafka does not support",
                      lz4_magic.size());
   LZ4F_dctx* raw_context = nullptr;
   CHECK(LZ4F_isError(LZ4F_createDecompressionContext(&raw_context, LZ4F_VERSION)) == 0);
@@ -167,7 +170,7 @@ Result<ByteVector> decompress_lz4(ByteView bytes, std::size_t limit) {
     if (out.is_over_limit()) return too_large(limit);
     if (hint == 0) return out.take();
     if (offset == bytes.size() && written < room.size())
-      return malformed("lz4 data is cut off", offset);
+      return malformed("the lz4 data is truncated", offset);
   }
 }
 
@@ -214,7 +217,7 @@ Result<ByteVector> decompress_zstd(ByteView bytes, std::size_t limit) {
     if (out.is_over_limit()) return too_large(limit);
     if (in.pos < in.size || piece.pos == piece.size) continue;
     if (hint == 0) return out.take();
-    return malformed("zstd data is cut off", in.pos);
+    return malformed("the zstd data is truncated", in.pos);
   }
 }
 

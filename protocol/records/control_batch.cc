@@ -12,7 +12,7 @@ constexpr std::int16_t control_record_version = 0;
 // A version above ours only adds fields behind those we know.
 std::int16_t read_version(Reader& reader) {
   const std::int16_t version = reader.int16();
-  if (!reader.failed() && version < 0) reader.fail("version " + std::to_string(version));
+  if (!reader.failed() && version < 0) reader.fail("invalid version " + std::to_string(version));
   return version;
 }
 

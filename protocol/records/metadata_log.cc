@@ -36,7 +36,7 @@ Result<MetadataFrame> open_metadata(const SharedBytes& value) {
   out.type = reader.unsigned_varint();
   out.version = reader.unsigned_varint();
   if (!reader.failed() && frame != frame_version)
-    reader.fail("a frame of version " + std::to_string(frame) + ", not of version 1");
+    reader.fail("a frame of version " + std::to_string(frame) + "; only version 1 is supported");
   if (reader.failed()) return reader.error();
   out.body = reader.shared(reader.remaining());
   return out;

@@ -51,8 +51,8 @@ Opening look_at(ByteView bytes) {
   get(bytes, batch_length_at, length);
   get(bytes, magic_at, magic);
   const auto bad_length = [&] {
-    return Opening{
-        malformed("a batch length of " + std::to_string(length), batch_length_at, "batchLength")};
+    return Opening{malformed("an invalid batch length of " + std::to_string(length),
+                             batch_length_at, "batchLength")};
   };
   if (length < any_batch_length_min || length > batch_length_max) return bad_length();
   if (magic != 2) return {malformed("magic " + std::to_string(magic), magic_at, "magic")};
@@ -72,7 +72,7 @@ OptionalBytes read_bytes(Reader& reader, bool keep) {
 bool read_record_header(Reader& reader, Record* record) {
   const std::int32_t key_length = reader.varint();
   if (!reader.failed() && key_length < 0)
-    reader.fail("a header key of " + std::to_string(key_length) + " bytes");
+    reader.fail("an invalid header key length of " + std::to_string(key_length) + " bytes");
   const ByteView key = reader.view(static_cast<std::size_t>(key_length));
   OptionalBytes value = read_bytes(reader, record != nullptr);
   if (reader.failed()) return false;
@@ -84,7 +84,7 @@ bool read_record_header(Reader& reader, Record* record) {
 bool read_record(Reader& reader, const RecordBatchHeader& header, Record* record) {
   const std::int32_t size = reader.varint();
   if (!reader.failed() && (size < 0 || static_cast<std::size_t>(size) > reader.remaining()))
-    reader.fail("a record of " + std::to_string(size) + " bytes, " +
+    reader.fail("a record of " + std::to_string(size) + " bytes, but only " +
                 std::to_string(reader.remaining()) + " are left");
   const std::size_t start = reader.offset();
   reader.int8();  // attributes, of which no bit is in use
@@ -95,11 +95,11 @@ bool read_record(Reader& reader, const RecordBatchHeader& header, Record* record
   const std::int32_t header_count = reader.varint();
   if (!reader.failed() &&
       (header_count < 0 || static_cast<std::size_t>(header_count) > reader.remaining()))
-    reader.fail(std::to_string(header_count) + " headers");
+    reader.fail(std::to_string(header_count) + " is not a valid number of headers");
   for (std::int32_t i = 0; i < header_count && !reader.failed(); ++i)
     read_record_header(reader, record);
   if (!reader.failed() && reader.offset() - start != static_cast<std::size_t>(size))
-    reader.fail("a record of " + std::to_string(size) + " bytes that takes " +
+    reader.fail("a record of " + std::to_string(size) + " bytes whose fields take " +
                 std::to_string(reader.offset() - start));
   if (reader.failed()) return false;
   if (record != nullptr) {
@@ -119,7 +119,8 @@ Result<SharedBytes> unpack(const RecordBatchView& batch, std::size_t unpacked_by
   const SharedBytes packed = batch.bytes().slice(records_at, batch.bytes().size() - records_at);
   const int id = batch.header().compression_id();
   const std::optional<CompressionType> type = compression_of(id);
-  if (!type) return malformed("compression " + std::to_string(id), attributes_at, "attributes");
+  if (!type)
+    return malformed("unknown compression " + std::to_string(id), attributes_at, "attributes");
   if (*type == CompressionType::none) return packed;
   Result<ByteVector> unpacked = decompress(*type, packed.view(), unpacked_bytes_max);
   if (unpacked.ok()) return SharedBytes(std::move(*unpacked));
@@ -160,7 +161,8 @@ std::optional<Error> read_records(const RecordBatchView& batch, std::size_t unpa
                                   Next&& next) {
   const std::int32_t count = batch.header().record_count;
   if (count < 0)
-    return malformed("a record count of " + std::to_string(count), record_count_at, "recordCount");
+    return malformed("an invalid record count of " + std::to_string(count), record_count_at,
+                     "recordCount");
   if (count == 0) return std::nullopt;
   const Result<SharedBytes> unpacked = unpack(batch, unpacked_bytes_max);
   if (!unpacked) return unpacked.error();
@@ -189,7 +191,7 @@ Result<RecordBatchView> RecordBatchView::open(const SharedBytes& bytes) {
   const Opening opening = look_at(bytes.view());
   if (opening.error) return *opening.error;
   if (opening.is_cut_off)
-    return malformed("a batch that is cut off after " + std::to_string(bytes.size()) + " bytes",
+    return malformed("the batch is truncated after " + std::to_string(bytes.size()) + " bytes",
                      bytes.size(), field_at(bytes.size()));
   const RecordBatchHeader header = read_header(bytes.view());
   return RecordBatchView(bytes.slice(0, header.size_bytes()), header);

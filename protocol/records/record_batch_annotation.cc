@@ -195,7 +195,7 @@ void annotate_record(Annotation& annotation, Reader& reader, bool is_control) {
   }
   const std::size_t taken = reader.offset() - begin;
   if (!reader.failed() && taken != static_cast<std::size_t>(length))
-    reader.fail("a record of " + std::to_string(length) + " bytes that takes " +
+    reader.fail("a record of " + std::to_string(length) + " bytes whose fields take " +
                 std::to_string(taken));
 }
 

@@ -57,7 +57,8 @@ template <class Entry>
 Result<std::vector<Entry>> read_index(ByteView file, std::int64_t base_offset,
                                       std::size_t entry_bytes) {
   if (file.size() % entry_bytes != 0)
-    return malformed("a size of " + std::to_string(file.size()) + " bytes, not a multiple of " +
+    return malformed("the file has " + std::to_string(file.size()) +
+                         " bytes, which is not a multiple of the entry size " +
                          std::to_string(entry_bytes),
                      file.size() / entry_bytes * entry_bytes, {});
   Reader reader(file.first(used_bytes(file, entry_bytes)));
@@ -68,7 +69,7 @@ Result<std::vector<Entry>> read_index(ByteView file, std::int64_t base_offset,
     const Entry entry = read_one(reader, base_offset, Entry{});
     if (entry.offset < base_offset) return malformed("an offset below the base offset", at, name);
     if (!entries.empty() && !is_behind(entry, entries.back()))
-      return malformed("an entry that does not lie behind the one before it", at, name);
+      return malformed("an entry is out of order: it must come after the previous one", at, name);
     entries.push_back(entry);
   }
   return entries;
@@ -77,8 +78,8 @@ Result<std::vector<Entry>> read_index(ByteView file, std::int64_t base_offset,
 bool expect_version(Reader& reader, std::int16_t expected) {
   const std::int16_t version = reader.int16();
   if (!reader.failed() && version != expected) {
-    reader.fail("version " + std::to_string(version) + ", only " + std::to_string(expected) +
-                " is known");
+    reader.fail("unsupported version " + std::to_string(version) + "; only version " +
+                std::to_string(expected) + " is supported");
     reader.prefix_field("version");
   }
   return !reader.failed();
@@ -119,8 +120,9 @@ Result<std::vector<AbortedTxn>> read_transaction_index(ByteView file) {
     if (expect_version(reader, aborted_txn_version) &&
         Codec<AbortedTxn>::decode(reader, aborted_txn_version, entry) && !entries.empty() &&
         entry.last_offset <= entries.back().last_offset)
-      return malformed("an abort that does not lie behind the one before it", at,
-                       "[" + std::to_string(entries.size()) + "]");
+      return malformed(
+          "an aborted transaction is out of order: it must come after the previous one", at,
+          "[" + std::to_string(entries.size()) + "]");
     reader.prefix_field("[" + std::to_string(entries.size()) + "]");
     if (reader.failed()) return reader.error();
     entries.push_back(entry);
@@ -150,9 +152,9 @@ Result<ProducerSnapshot> read_producer_snapshot(ByteView file) {
       !Codec<ProducerSnapshot>::decode(reader, producer_snapshot_version, snapshot))
     return reader.error();
   if (const std::uint32_t crc = crc32c(file.subspan(snapshot_entries_at)); crc != snapshot.crc)
-    return malformed(
-        "a CRC of " + std::to_string(snapshot.crc) + ", the content has " + std::to_string(crc),
-        snapshot_crc_at, "crc");
+    return malformed("the stored CRC is " + std::to_string(snapshot.crc) +
+                         ", but the content has " + std::to_string(crc),
+                     snapshot_crc_at, "crc");
   if (reader.remaining() > 0)
     return malformed(std::to_string(reader.remaining()) + " bytes after the last entry",
                      reader.offset(), {});

@@ -34,8 +34,9 @@ std::optional<Error> append_block(ByteVector& out, ByteView block, std::size_t o
       size > block.size() * unpacked_per_byte_max)
     return malformed("not snappy data", offset);
   if (size > unpacked_bytes_max - out.size())
-    return malformed("unpacks to more than " + std::to_string(unpacked_bytes_max) + " bytes",
-                     offset);
+    return malformed(
+        "the data decompresses to more than " + std::to_string(unpacked_bytes_max) + " bytes",
+        offset);
   const std::size_t start = out.size();
   out.resize(start + size);
   if (!snappy::RawUncompress(data, block.size(), reinterpret_cast<char*>(out.data()) + start))
@@ -80,7 +81,8 @@ Result<ByteVector> decompress_snappy(ByteView bytes, std::size_t unpacked_bytes_
       continue;
     }
     const std::int32_t size = reader.int32();
-    if (!reader.failed() && size < 0) reader.fail("a block of " + std::to_string(size) + " bytes");
+    if (!reader.failed() && size < 0)
+      reader.fail("an invalid block size of " + std::to_string(size) + " bytes");
     const std::size_t offset = reader.offset();
     const ByteView block = reader.view(static_cast<std::size_t>(size));
     if (reader.failed()) return reader.error();

@@ -13,7 +13,7 @@ namespace {
 constexpr std::string_view no_channel_binding = "biws";
 
 Error unreadable(std::string_view message) {
-  return malformed("the " + std::string(message) + " of SCRAM cannot be read");
+  return malformed("cannot parse the SCRAM " + std::string(message) + " message");
 }
 
 std::string_view take_part(std::string_view& text) {
@@ -109,7 +109,7 @@ std::string to_text(const ScramServerFinal& message) {
 }
 
 Result<ScramClientFirst> parse_client_first(std::string_view text) {
-  const Error wrong = unreadable("first message of the client");
+  const Error wrong = unreadable("client-first");
   ScramClientFirst out;
   // 'y' and 'p' would want a channel binding, which Kafka does not offer.
   if (take_part(text) != "n") return wrong;
@@ -132,7 +132,7 @@ Result<ScramClientFirst> parse_client_first(std::string_view text) {
 }
 
 Result<ScramServerFirst> parse_server_first(std::string_view text) {
-  const Error wrong = unreadable("first message of the broker");
+  const Error wrong = unreadable("server-first");
   take(text, 'm');
   const auto nonce = take(text, 'r');
   const auto salt = take(text, 's');
@@ -149,7 +149,7 @@ Result<ScramServerFirst> parse_server_first(std::string_view text) {
 }
 
 Result<ScramClientFinal> parse_client_final(std::string_view text) {
-  const Error wrong = unreadable("final message of the client");
+  const Error wrong = unreadable("client-final");
   const std::size_t proof_at = text.rfind(",p=");
   if (proof_at == std::string_view::npos) return wrong;
   ScramClientFinal out;
@@ -168,7 +168,7 @@ Result<ScramClientFinal> parse_client_final(std::string_view text) {
 }
 
 Result<ScramServerFinal> parse_server_final(std::string_view text) {
-  const Error wrong = unreadable("final message of the broker");
+  const Error wrong = unreadable("server-final");
   ScramServerFinal out;
   if (const auto problem = take(text, 'e')) {
     out.error = std::string(*problem);

@@ -40,7 +40,7 @@ Result<void> use_certificate(SSL_CTX* context, const ContextSettings& settings) 
   const BioPointer chain = open(settings.certificate_chain);
   CertificatePointer certificate = next_certificate(chain.get());
   if (certificate == nullptr || SSL_CTX_use_certificate(context, certificate.get()) != 1)
-    return unusable("the certificate is not one in PEM form");
+    return unusable("the certificate is not in PEM form");
   while (CertificatePointer next = next_certificate(chain.get()))
     SSL_CTX_add1_chain_cert(context, next.get());
   const BioPointer text = open(settings.private_key);
@@ -48,7 +48,7 @@ Result<void> use_certificate(SSL_CTX* context, const ContextSettings& settings) 
   const KeyPointer key(PEM_read_bio_PrivateKey(text.get(), nullptr, &give_password, &password),
                        &EVP_PKEY_free);
   if (key == nullptr)
-    return unusable("the private key is not one in PEM form, or its password is another");
+    return unusable("the private key is not in PEM form, or its password is wrong");
   if (SSL_CTX_use_PrivateKey(context, key.get()) != 1 || SSL_CTX_check_private_key(context) != 1)
     return unusable("the private key does not belong to the certificate");
   return {};
@@ -62,7 +62,7 @@ Result<void> trust(SSL_CTX* context, const std::string& authorities) {
     SSL_CTX_add_client_CA(context, authority.get());
     ++count;
   }
-  if (count == 0) return unusable("there is no certificate in PEM form among the trusted ones");
+  if (count == 0) return unusable("the trusted certificates include none in PEM form");
   // As in Java, any certificate in the store is a trust anchor, not only a self-signed root.
   X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context), X509_V_FLAG_PARTIAL_CHAIN);
   return {};
@@ -118,7 +118,8 @@ Result<void> configure(SSL_CTX* context, Context::Side side, const ContextSettin
   } else if (side == Side::client) {
     SSL_CTX_set_default_verify_paths(context);
   } else if (settings.client_auth != ClientAuth::none) {
-    return unusable("to ask clients for certificates, a server needs to know whom to trust");
+    return unusable(
+        "a server that asks for client certificates needs a CA certificate to verify them");
   }
   if (!settings.revocation_lists.empty())
     if (Result<void> added = check_revocation(context, settings.revocation_lists); !added.ok())

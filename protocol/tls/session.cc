@@ -47,7 +47,7 @@ std::string certificate_problem(long result) {
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
-      return "its certificate is not vouched for by a trusted authority; check ssl.ca.location or "
+      return "its certificate is not signed by a trusted authority; check ssl.ca.location or "
              "ssl.truststore.location";
     case X509_V_ERR_CERT_HAS_EXPIRED:
       return "its certificate has expired";

@@ -128,7 +128,7 @@ def debug_names_the_reason(fencepost):
         assert client.recv(1) == b""
     exit_code, errors = cluster.end()
     assert exit_code == 0
-    assert "a frame of 1195725856 bytes; possible are 8 to" in errors, errors
+    assert "a frame of 1195725856 bytes; the size must be between 8 and" in errors, errors
 
 
 def control_on_any_port(fencepost):

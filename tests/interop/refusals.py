@@ -133,7 +133,7 @@ def unknown_host(world):
 def no_time(world):
     result = subprocess.run([world.fencepost, "txn", "list", "--bootstrap", a_port_of_nobody(),
                              "--timeout", "0s"], capture_output=True, text=True, timeout=60)
-    check_end(result.args[1:], 2, "--timeout has to be longer than 0s", result.returncode,
+    check_end(result.args[1:], 2, "--timeout must be longer than 0s", result.returncode,
               result.stdout, result.stderr)
 
 

@@ -313,7 +313,7 @@ def torture_ends(tools):
         log = f"torture-{how.name}"
         torturer = tools.start("torture", "--duration", "10m", "--workers", "3", "--partitions",
                                "2", "--logs", str(tools.folder / f"{log}-logs"), log=log)
-        said = tools.wait_for(r"stopped for|cut off for", log, torturer)
+        said = tools.wait_for(r"paused for|disconnected for", log, torturer)
         group = re.search(r"^topics (\S+)-in and", said, re.M).group(1)
         workers = children_of(torturer.pid)
         assert workers, said

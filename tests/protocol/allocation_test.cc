@@ -109,7 +109,7 @@ TEST_CASE("a compressed batch takes no more than three times what it may unpack 
     });
     INFO(to_string(codec) << " of " << bomb.size() << " bytes");
     REQUIRE(error.has_value());
-    CHECK(error->text == "unpacks to more than 1048576 bytes");
+    CHECK(error->text == "the data decompresses to more than 1048576 bytes");
     CHECK(peak <= 3 * unpacked_bytes_max + 2 * bomb.size() + always_allowed_bytes);
   }
 }

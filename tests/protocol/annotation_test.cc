@@ -145,7 +145,7 @@ TEST_CASE("a record that is shorter than it says is not annotated as a sound one
   Annotation annotation(bytes);
   annotate_batches(annotation, 0, bytes.size());
   CHECK(annotation.fields().back().name == "?");
-  CHECK(annotation.fields().back().value == "a record of 8 bytes that takes 7");
+  CHECK(annotation.fields().back().value == "a record of 8 bytes whose fields take 7");
 }
 
 TEST_CASE("a damaged batch is annotated up to the damage and never fails",

@@ -227,7 +227,7 @@ TEST_CASE("an array that claims more elements than there are bytes is refused at
   const Result<Frame> again = type.recode(golden::from_hex("7fffffff00"), 1);
   REQUIRE(!again.ok());
   CHECK(again.error().field == "topics");
-  CHECK(again.error().text == "a length of 2147483647, 1 bytes are left");
+  CHECK(again.error().text == "an invalid length of 2147483647, 1 bytes are left");
 }
 
 TEST_CASE("tags out of order and tags that come twice are refused", "[protocol][damaged]") {

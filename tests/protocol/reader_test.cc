@@ -94,7 +94,7 @@ TEST_CASE("a length above what is left is refused before anything is allocated",
   Reader reader = reader_of("7fffffff00");
   CHECK(reader.bytes_length(false) == -1);
   REQUIRE(reader.failed());
-  CHECK(reader.error().text == "a length of 2147483647, 1 bytes are left");
+  CHECK(reader.error().text == "an invalid length of 2147483647, 1 bytes are left");
 }
 
 TEST_CASE("a string above 32767 bytes is refused in its compact form too", "[protocol][reader]") {

@@ -38,6 +38,7 @@ struct Pair {
     options.steps = steps;
     options.run_name = "run" + std::to_string(++runs);
     options.shrink_plays_max = shrink_plays_max;
+    options.retries = retries;
     return run_match(one, other, options, [](int, int) {});
   }
   Offer offer() const { return common_offer(one.known.offer, other.known.offer); }
@@ -48,6 +49,7 @@ struct Pair {
   Contestant other;
   int runs = 0;
   int shrink_plays_max = 400;
+  int retries = 0;
 };
 
 Offer offer_of(const std::string& release) {
@@ -162,6 +164,33 @@ TEST_CASE("brokers of two releases differ, and a few steps show it", "[tools][co
   CHECK_FALSE(outcome.offers.empty());
   REQUIRE_FALSE(outcome.found.empty());
   CHECK(outcome.found.front().shrunk.program.steps.size() <= 4);
+}
+
+TEST_CASE("a program that stops early does not count as equal to the end", "[tools][conform]") {
+  // No transaction completes, so its producer soon gets nothing but CONCURRENT_TRANSACTIONS.
+  minibroker::ClusterSettings stuck = settings_of("4.4");
+  stuck.era.defect = minibroker::Defect::last_acknowledgement_unnoticed;
+  const Outcome outcome = Pair(stuck, stuck).run(1, 3);
+  CHECK(outcome.is_equal());
+  CHECK_FALSE(outcome.stopped_seeds.empty());
+  CHECK(outcome.complete_programs() == 3 - std::ssize(outcome.stopped_seeds));
+  CHECK(Pair(settings_of("4.4"), settings_of("4.4")).run(1, 1, 5).complete_programs() == 1);
+}
+
+TEST_CASE("a program that is equal only when repeated counts as retried", "[tools][conform]") {
+  for (const int retries : {0, 1}) {
+    Pair pair(settings_of("4.4"), settings_of("4.4"));
+    Pair third(settings_of("4.4"), settings_of("4.4"));
+    // One side already has the topics of the first attempt.
+    play(generate(1, 5, pair.offer()), pair.one, third.one, "run1-1-");
+    pair.retries = retries;
+    pair.shrink_plays_max = 0;
+    const Outcome outcome = pair.run(1, 1, 5);
+    CHECK(outcome.complete_programs() == 0);
+    CHECK(std::ssize(outcome.retried_seeds) == retries);
+    CHECK(std::ssize(outcome.differing_seeds) == 1 - retries);
+    CHECK(outcome.is_equal() == (retries == 1));
+  }
 }
 
 TEST_CASE("a broker that makes a mistake differs from one that does not", "[tools][conform]") {

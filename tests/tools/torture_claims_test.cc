@@ -32,8 +32,8 @@ TEST_CASE("A snapshot that lacks an event is wrong", "[torture]") {
   partition.snapshots.back().value = "count=2 sum=6 last_offset=3 leader_epoch=-1";
   CHECK(broken_claims(partition) ==
         std::vector<std::string>{
-            "state-0, offset 2: key k is 'count=2 sum=6 last_offset=3 leader_epoch=-1', the "
-            "events give 'count=3 sum=7 last_offset=3 leader_epoch=-1'"});
+            "state-0, offset 2: key k is 'count=2 sum=6 last_offset=3 leader_epoch=-1', but the "
+            "input gives 'count=3 sum=7 last_offset=3 leader_epoch=-1'"});
 }
 
 TEST_CASE("An older snapshot behind a newer one is wrong", "[torture]") {
@@ -43,7 +43,7 @@ TEST_CASE("An older snapshot behind a newer one is wrong", "[torture]") {
   REQUIRE(broken.size() == 2);
   CHECK(broken[0] == "state-0, offset 2: key k goes back from event 3 to event 2");
   CHECK(broken[1] ==
-        "in-0: the group has committed 4, but event 3 of key k is in no snapshot that survives");
+        "in-0: the group has committed 4, but event 3 of key k is in no surviving snapshot");
 }
 
 TEST_CASE("An offset that leads the snapshots is wrong", "[torture]") {
@@ -60,7 +60,7 @@ TEST_CASE("Workers that were left alone and wrote nothing break a claim", "[tort
   partition.is_settled = true;
   CHECK(broken_claims(partition) ==
         std::vector<std::string>{"in-0: the events end at 4, but the group has committed 0 and "
-                                 "goes no further"});
+                                 "makes no progress"});
   SeenPartition done = good();
   done.is_settled = true;
   CHECK(broken_claims(done).empty());

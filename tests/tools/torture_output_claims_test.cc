@@ -42,15 +42,16 @@ TEST_CASE("Output that is exactly once breaks no claim", "[torture]") {
 TEST_CASE("A tally that is repeated, missing or uncommitted is wrong", "[torture]") {
   std::vector<SeenOutput> output = their_tallies();
   output[1].value = output[0].value;
-  CHECK(broken_tally_output(three_events(), output) ==
-        Sentences{"out-0, offset 1: key k is 'count=1 sum=5', the events give 'count=2 sum=6'"});
+  CHECK(
+      broken_tally_output(three_events(), output) ==
+      Sentences{"out-0, offset 1: key k is 'count=1 sum=5', but the input gives 'count=2 sum=6'"});
   output.resize(1);
   CHECK(broken_tally_output(three_events(), output) ==
         Sentences{"the output lacks 'count=2 sum=6' for key k"});
   std::vector<SeenPartition> behind = three_events();
   behind[0].committed_offset = 2;
   CHECK(broken_tally_output(behind, their_tallies()) ==
-        Sentences{"out-0, offset 2: key k is 'count=3 sum=9', for no committed event"});
+        Sentences{"out-0, offset 2: key k is 'count=3 sum=9', but no committed event produced it"});
 }
 
 TEST_CASE("Output in another partition than its key's is wrong", "[torture]") {
@@ -60,19 +61,20 @@ TEST_CASE("Output in another partition than its key's is wrong", "[torture]") {
   for (SeenOutput& it : output) it.partition = client::partition_of_key("k", 2);
   CHECK(broken_tally_output(partitions, output).empty());
   output[2].partition = 1 - output[2].partition;
-  CHECK_THAT(broken_tally_output(partitions, output).at(0), Catch::Contains("and belongs in out-"));
+  CHECK_THAT(broken_tally_output(partitions, output).at(0),
+             Catch::Contains("but it belongs in out-"));
 }
 
 TEST_CASE("A session that is repeated, missing, early or too long is wrong", "[torture]") {
   std::vector<SeenOutput> output = their_sessions();
   output.push_back(output.back());
-  CHECK_THAT(session_verdict(output), Catch::EndsWith("but 0 events are left for it"));
+  CHECK_THAT(session_verdict(output), Catch::EndsWith("but 0 input events remain"));
   output.resize(1);
   CHECK(session_verdict(output) == "event 2 of key k is in no session");
   output[0].timestamp = 11'999;
   CHECK_THAT(session_verdict(output), Catch::EndsWith("written before its timer was due"));
   output[0].value = R"({"count":2,"sum":7,"first_ms":1000,"last_ms":2000})";
-  CHECK_THAT(session_verdict(output), Catch::Contains("the events give"));
+  CHECK_THAT(session_verdict(output), Catch::Contains("the input gives"));
   output[0].value = R"({"count":3,"sum":9,"first_ms":1000,"last_ms":12000})";
   CHECK_THAT(session_verdict(output), Catch::EndsWith("spans the gap before event 2"));
 }

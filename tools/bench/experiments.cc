@@ -120,8 +120,8 @@ std::string to_svg(const std::vector<Measured>& best) {
   const int height = static_cast<int>(best.size()) * (bar_height + 6) + 40;
   std::string svg = fmt::format(
       "<svg xmlns='http://www.w3.org/2000/svg' width='{}' height='{}' font-family='sans-serif' "
-      "font-size='13'>\n<text x='8' y='20'>Milliseconds, minimum of some runs; each step of the "
-      "scale is tenfold</text>\n",
+      "font-size='13'>\n<text x='8' y='20'>Milliseconds, fastest run, on a logarithmic "
+      "scale</text>\n",
       left + 5 * width_of_decade + 80, height);
   int y = 34;
   for (std::size_t i = 0; i < best.size(); ++i) {

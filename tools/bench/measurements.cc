@@ -121,7 +121,8 @@ Task<void> Measurements::begin() {
     if (is_stopping_) co_return interrupted();
     if (membership_end_->has_value() && !(*membership_end_)->ok())
       co_return (*membership_end_)->error();
-    if (command_.clock().now() > deadline) co_return failed("the group gives no assignment");
+    if (command_.clock().now() > deadline)
+      co_return failed("the group assigned no partition to the benchmark's member");
     co_await command_.clock().sleep_until(command_.clock().now() + milliseconds(10));
   }
   plain_ = make_producer("", command_.cluster());
@@ -266,7 +267,7 @@ Task<Latencies> Measurements::latency(std::int64_t records, std::size_t bytes) {
     if (!outcome.ok()) co_return failed(outcome.text);
     times.push_back(command_.clock().now() - start);
   }
-  if (times.empty()) co_return failed("nothing to measure");
+  if (times.empty()) co_return failed("nothing to measure: the count must be at least 1");
   std::ranges::sort(times);
   co_return Latencies{times[times.size() / 2], times[times.size() * 99 / 100]};
 }

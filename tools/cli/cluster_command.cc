@@ -15,8 +15,9 @@
 namespace fencepost::tools {
 
 void ClusterOptions::add_to(CLI::App& app) {
-  app.add_option("--bootstrap,--bootstrap-server", bootstrap,
-                 "The cluster, HOST:PORT[,HOST:PORT] (default: bootstrap.servers of the settings)");
+  app.add_option(
+      "--bootstrap,--bootstrap-server", bootstrap,
+      "Brokers as HOST:PORT[,HOST:PORT] (default: bootstrap.servers from the client settings)");
   app.add_option("--timeout", timeout, "Request timeout, such as 500ms, 30s or 2m");
   app.add_option("--command-config", property_file, "Kafka client properties file");
   app.add_option("-X", settings, "Client setting, such as security.protocol=SSL")
@@ -48,7 +49,8 @@ Result<std::vector<client::Address>> bootstrap_of(const ClusterOptions& options,
   if (!options.bootstrap.empty()) return client::parse_bootstrap_servers(options.bootstrap);
   Result<std::vector<client::Address>> addresses = configuration.bootstrap_servers();
   if (!addresses || !addresses->empty()) return addresses;
-  return invalid_argument("--bootstrap is required, or bootstrap.servers in --command-config");
+  return invalid_argument(
+      "--bootstrap is required, unless --command-config sets bootstrap.servers");
 }
 
 }  // namespace
@@ -74,7 +76,7 @@ Result<ClusterAccess> cluster_access(const ClusterOptions& options) {
   if (!options.timeout.empty()) {
     Result<Duration> timeout = parse_duration(options.timeout);
     if (!timeout) return invalid_argument("--timeout: " + timeout.error().text);
-    if (*timeout == Duration()) return invalid_argument("--timeout has to be longer than 0s");
+    if (*timeout == Duration()) return invalid_argument("--timeout must be longer than 0s");
     connection->request_timeout = *timeout;
   }
   ClusterAccess access;

@@ -49,7 +49,7 @@ Result<Duration> parse_duration(std::string_view text) {
   for (const Unit& unit : units) {
     if (unit.name != name || !count) continue;
     if (*count > std::numeric_limits<std::int64_t>::max() / unit.nanoseconds / 100)
-      return invalid_argument("'" + std::string(text) + "' is longer than a run can last");
+      return invalid_argument("'" + std::string(text) + "' is too long a duration");
     const std::optional<Duration> fraction = fraction_of(Duration(unit.nanoseconds), decimals);
     if (!fraction)
       return invalid_argument("'" + std::string(text) + "' is not a whole number of milliseconds");

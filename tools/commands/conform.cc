@@ -16,6 +16,7 @@
 #include "tools/cli/exit_code.h"
 #include "tools/cli/read_input.h"
 #include "tools/cli/table.h"
+#include "tools/cli/terminal.h"
 #include "tools/conform/as_scenario.h"
 #include "tools/conform/clean_up.h"
 #include "tools/conform/failures.h"
@@ -78,7 +79,7 @@ Result<void> make_opponent(const ConformOptions& options, Sides& sides) {
   if (!options.is_json) {
     fmt::print("in-process: minibroker as Kafka {}\n", opponent->settings.era.name);
     for (const std::string& note : opponent->notes)
-      fmt::print("  as the cluster: {}\n", escape_controls(note));
+      fmt::print("  copied from the cluster: {}\n", escape_controls(note));
   }
   sides.one.known.join_delay = opponent->settings.group_initial_rebalance_delay;
   if (opponent->settings.era.paces_assignments)
@@ -154,13 +155,13 @@ void print_json(const Outcome& outcome) {
 }
 
 void print_seeds(std::string_view title, const std::vector<std::uint64_t>& seeds) {
-  if (!seeds.empty()) fmt::print("\n{}: {}\n", title, fmt::join(seeds, " "));
+  if (!seeds.empty()) print_wrapped(fmt::format("\n{}: {}\n", title, fmt::join(seeds, " ")));
 }
 
 void print_text(const Outcome& outcome, const conform::Names& names) {
   fmt::print("\n{}", to_text(table_of(outcome)));
   for (const conform::OfferDifference& it : outcome.offers)
-    fmt::print("{} is {} by {} and {} by {}\n", protocol::to_string(it.api), offered(it.one),
+    fmt::print("{}: {} on {}, but {} on {}\n", protocol::to_string(it.api), offered(it.one),
                names.one, offered(it.other), names.other);
   for (const conform::Found& it : outcome.found) {
     const conform::Difference& difference = *it.shrunk.played.difference;
@@ -176,12 +177,12 @@ void print_text(const Outcome& outcome, const conform::Names& names) {
     fmt::print(
         "\nA program stops early when a result depends on random member ids, or a transaction\n"
         "stays busy on both sides. Its remaining steps are not compared.\n");
-  fmt::print(
+  print_wrapped(fmt::format(
       "\n{} of {} programs equal to the end, {} stopped early, {} retried, {} different; {} of {} "
       "responses equal\n",
       outcome.complete_programs(), outcome.programs, outcome.stopped_seeds.size(),
       outcome.retried_seeds.size(), outcome.differing_seeds.size(), outcome.equal_answers(),
-      outcome.answers());
+      outcome.answers()));
 }
 
 // The shortest differing program, to the file or behind everything else.
@@ -224,7 +225,9 @@ int report(const ConformOptions& options, const Outcome& outcome, const conform:
   else
     print_text(outcome, names);
   std::fflush(stdout);
-  if (!outcome.unsent.empty()) complain("fencepost conform: not sent: {}\n", outcome.unsent);
+  if (!outcome.unsent.empty())
+    complain("fencepost conform: a request could not be encoded, and was not sent: {}\n",
+             outcome.unsent);
   if (const int written = write_scenario(options, outcome, names); written != exit_held)
     return written;
   return outcome.is_equal() && outcome.programs > 0 ? exit_held : exit_not_held;
@@ -235,14 +238,16 @@ void clean_up(ClusterCommand& command, const std::string& where, const std::stri
   const std::optional<Result<int>> deleted =
       command.run_to_end(conform::delete_topics(command.cluster(), prefix), [] {});
   if (deleted && deleted->ok()) return;
-  complain("fencepost conform: topics {}* are left on {}: {}\n", prefix, where,
+  complain("fencepost conform: cannot delete the topics {}* on {}: {}\n", prefix, where,
            deleted ? deleted->error().text : "interrupted");
 }
 
 int run(ConformOptions options) {
   if (!options.as_version.empty()) {
     if (!options.against.empty())
-      return refuse("fencepost conform: a second cluster is what it is; leave out --as-version");
+      return refuse(
+          "fencepost conform: --as-version applies only to the minibroker; leave it out with "
+          "--against");
     const Result<minibroker::Era> era = scenario::era_named(options.as_version);
     if (!era) return refuse("fencepost conform: " + era.error().text);
     options.opponent.era = *era;
@@ -284,11 +289,10 @@ void add_match_options(CLI::App& conform, conform::MatchOptions& match) {
 void add_conform(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<ConformOptions>();
   CLI::App* conform = app.add_subcommand(
-      "conform", "Send random requests to a cluster and the minibroker, and compare responses");
+      "conform", "Compare the simulated cluster with a real one, using random requests");
   conform->footer(
-      "Test clusters only: it creates topics, groups and ACLs whose names begin with conform-, "
-      "and\n"
-      "deletes the topics at the end.");
+      "Use it only on test clusters. It creates topics, groups and ACLs whose names\nbegin with "
+      "conform-, and deletes the topics at the end.");
   options->cluster.add_to(*conform);
   CLI::Option* against = conform->add_option("--against", options->against,
                                              "Compare with this cluster instead of the minibroker");

@@ -59,8 +59,7 @@ Failure decode_frame(const DecodeCommand& command, wire::Printer& printer) {
   const bool is_response = command.response || (!command.request && command.api);
   if (!is_response) return wire::decode_request_frames(printer, *bytes);
   if (!command.api || !command.version)
-    return invalid_argument(
-        "the header of a response does not say what it answers: give --api and --version");
+    return invalid_argument("a response header does not name its API; give --api and --version");
   const Result<const Api*> api = wire::find_api(*command.api);
   if (!api) return api.error();
   const Result<int> version = wire::parse_version(*(*api)->response.info, *command.version);
@@ -88,7 +87,7 @@ Failure decode_message(const DecodeCommand& command, wire::Printer& printer) {
 
 Failure decode_record(const DecodeCommand& command, wire::Printer& printer) {
   const std::optional<InternalTopic> topic = parse_internal_topic(*command.record);
-  if (!topic) return invalid_argument("--record is __transaction_state or __consumer_offsets");
+  if (!topic) return invalid_argument("--record must be __transaction_state or __consumer_offsets");
   if (!command.key) return invalid_argument("--record needs the --key of the record");
   const Result<SharedBytes> key = bytes_of(command, *command.key);
   if (!key) return key.error();
@@ -149,11 +148,11 @@ void add_decode(CLI::App& app, int& exit_code) {
   auto command = std::make_shared<DecodeCommand>();
   CLI::App* decode = app.add_subcommand("decode", "Decode Kafka messages and log files to JSON");
   decode->footer(
-      "BYTES is hex (spaces and 0x are ignored) or base64. If BYTES is omitted or is -, it is\n"
-      "read from standard input, which may also hold raw bytes.\n\n"
-      "  fencepost decode --api EndTxn --version 5 --request 04782d30000000000000001100010100\n"
-      "  fencepost decode --annotate --frame < frame.bin\n"
-      "  fencepost decode --file data/__transaction_state-3/00000000000000000000.log");
+      "BYTES is hex (spaces and 0x are ignored) or base64. If BYTES is omitted or is -,\nit is "
+      "read from standard input, which may also hold raw bytes.\n\n  fencepost decode --api EndTxn "
+      "--version 5 --request 04782d30000000000000001100010100\n  fencepost decode --annotate "
+      "--frame < frame.bin\n  fencepost decode --file "
+      "data/__transaction_state-3/00000000000000000000.log");
   decode->add_option("--api", command->api,
                      "API name (EndTxn) or message name; `fencepost api` lists them");
   decode->add_option("--version", command->version, "Version of the API or message");

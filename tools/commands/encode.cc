@@ -142,7 +142,7 @@ void add_encode(CLI::App& app, int& exit_code) {
   auto command = std::make_shared<EncodeCommand>();
   CLI::App* encode = app.add_subcommand("encode", "Encode JSON as a Kafka message");
   encode->footer(
-      "If JSON is omitted or is -, it is read from standard input. The output is hex by default.");
+      "If JSON is omitted or is -, it is read from standard input.\nThe output is hex by default.");
   encode->add_option("--api", command->api,
                      "API name (EndTxn) or message name; `fencepost api` lists them");
   encode->add_option("--version", command->version, "Version of the API or message");

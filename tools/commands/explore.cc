@@ -16,6 +16,7 @@
 #include "protocol/base/terminal_text.h"
 #include "tools/cli/complain.h"
 #include "tools/cli/exit_code.h"
+#include "tools/cli/terminal.h"
 #include "tools/scenario/explore/cut_table.h"
 #include "tools/scenario/explore/explore_table.h"
 #include "tools/scenario/explore/explorer.h"
@@ -64,8 +65,11 @@ class ProgressLine {
     const bool is_due = now - shown_ >= std::chrono::milliseconds(500);
     if (!is_shown_ || !is_due || !progress.is_worth_showing) return;
     shown_ = now;
-    complain("\r\033[K  {}", scenario::progress_text(variant, round, rounds, progress,
-                                                     Seconds(now - began_).count()));
+    const std::string text =
+        scenario::progress_text(variant, round, rounds, progress, Seconds(now - began_).count());
+    // A line that wraps could not be overwritten.
+    const std::string fitted = wrapped("  " + text, output_terminal().width);
+    complain("\r\033[K{}", fitted.substr(0, fitted.find('\n')));
   }
 
   // Another process may have written it.
@@ -87,14 +91,15 @@ std::string counted(std::uint64_t number, const std::string& what) {
 }
 
 std::string held_text(const ExploreResult& result, bool is_random) {
-  if (!is_random && result.rounds_finished == 0) return "nothing is finished";
+  if (!is_random && result.rounds_finished == 0)
+    return "the search stopped before it covered any bound";
   const auto faults = static_cast<std::uint64_t>(result.rounds_finished - 1);
-  const std::string scope = is_random     ? "in each"
+  const std::string scope = is_random     ? "in every sample"
                             : faults == 0 ? "without faults"
                                           : "with up to " + counted(faults, "fault");
   if (result.unmet.empty() && result.never_as_expected.empty())
     return "all properties hold " + scope;
-  return "no property breaks " + (is_random ? "in any" : scope) + ", but expectations fail";
+  return "no property breaks " + (is_random ? "in any sample" : scope) + ", but expectations fail";
 }
 
 // Where the counterexample of a variant goes.
@@ -155,7 +160,8 @@ class Explore {
 
  private:
   void explore(const scenario::Scenario& it) {
-    if (!command_.is_json) fmt::print("{}: {}\n", it.file, escape_controls(it.title));
+    if (!command_.is_json)
+      print_wrapped(fmt::format("{}: {}\n", it.file, escape_controls(it.title)));
     for (const scenario::Variant& variant : it.variants) {
       if (is_interrupted != 0) return;
       const auto began = std::chrono::steady_clock::now();
@@ -176,35 +182,38 @@ class Explore {
 
   void print(const ExploreResult& result, double seconds) {
     const std::string name = result.variant.empty() ? "" : result.variant + ": ";
-    if (!result.failure.empty()) return fmt::print("  {}FAILED: {}\n", name, result.failure);
+    if (!result.failure.empty())
+      return print_wrapped(fmt::format("  {}FAILED: {}\n", name, result.failure));
     if (result.violation) return print_counterexample(name, result);
-    fmt::print("  {}{}, {}, {}\n", name, counted(result.schedules, "schedule"),
-               counted(result.states, "distinct state"), held_text(result, command_.random != 0));
+    print_wrapped(fmt::format("  {}{}, {}, {}\n", name, counted(result.schedules, "schedule"),
+                              counted(result.states, "distinct state"),
+                              held_text(result, command_.random != 0)));
     for (const scenario::UnmetExpectation& it : result.unmet)
-      fmt::print("    {}: the expectation failed in {} of {}\n", escape_controls(it.step),
-                 it.schedules, counted(result.schedules, "schedule"));
+      print_wrapped(fmt::format("    {}: the expectation failed in {} of {}\n",
+                                escape_controls(it.step), it.schedules,
+                                counted(result.schedules, "schedule")));
     if (!result.unmet.empty())
-      fmt::print("    Write `require` instead of `expect` to get a counterexample.\n");
+      print_wrapped("    Write `require` instead of `expect` to get a counterexample.\n");
     for (const std::string& step : result.never_as_expected)
-      fmt::print("    FAILED: {} was answered as expected in no schedule\n", step);
+      print_wrapped(fmt::format("    FAILED: {} got its expected result in no schedule\n", step));
     if (result.had_to_break && !result.is_stopped)
-      fmt::print("    NOT AS EXPECTED: the file says that a property breaks\n");
+      print_wrapped("    NOT AS EXPECTED: the file expects a property to break, but none did\n");
     if (isatty(STDOUT_FILENO) != 0)
       fmt::print("    {} steps in {} runs, {:.2f} s\n", result.executed_choices, result.executions,
                  seconds);
   }
 
   void print_counterexample(const std::string& name, const ExploreResult& result) {
-    fmt::print("  {}{} breaks{}\n", name, result.violation->property,
-               result.was_expected ? ", as the file says" : "");
+    print_wrapped(fmt::format("  {}{} breaks{}\n", name, result.violation->property,
+                              result.was_expected ? ", as the file expects" : ""));
     int number = 0;
     for (const std::string& line : result.lines)
-      fmt::print("    {:2}  {}\n", ++number, escape_controls(line));
-    fmt::print("    {}\n", escape_controls(result.violation->why));
+      print_wrapped(fmt::format("    {:2}  {}\n", ++number, escape_controls(line)));
+    print_wrapped(fmt::format("    {}\n", escape_controls(result.violation->why)));
     if (!result.is_replayed)
-      fmt::print(
-          "    FAILED: the file of this schedule does not show it again; that is a bug of "
-          "fencepost\n");
+      print_wrapped(
+          "    FAILED: replaying this schedule does not reproduce the violation; this is a bug in "
+          "Fencepost\n");
   }
 
   void write(const ExploreResult& result, const std::string& name) {
@@ -227,7 +236,7 @@ class Explore {
 
 void list_defects() {
   for (const minibroker::DefectInfo& it : minibroker::defects())
-    fmt::print("{:<36}{}\n", it.name, it.meaning);
+    print_wrapped(fmt::format("{:<34}  {}\n", it.name, it.meaning));
 }
 
 int explore(const ExploreCommand& command) {
@@ -261,7 +270,7 @@ int explore(const ExploreCommand& command) {
 void add_explore(CLI::App& app, int& exit_code) {
   auto command = std::make_shared<ExploreCommand>();
   CLI::App* explore_app =
-      app.add_subcommand("explore", "Run every schedule of a scenario, up to its bounds");
+      app.add_subcommand("explore", "Try every order, crash and lost response of a scenario");
   explore_app->add_option("files", command->files,
                           "Scenario files (YAML), or names from `fencepost labs`");
   CLI::Option* out = explore_app->add_option(
@@ -276,13 +285,13 @@ void add_explore(CLI::App& app, int& exit_code) {
                           "Kafka release that the simulated brokers emulate");
   explore_app
       ->add_flag("--table", command->is_table,
-                 "Crash the broker at each cut point of the last step, and print the outcomes")
+                 "Crash the broker at each point within the last step, and print the outcomes")
       ->excludes(out)
       ->excludes(random);
   explore_app->add_flag("--unreduced", command->is_unreduced,
                         "Also run the orders that are known to be equivalent (slower)");
   explore_app->add_flag("--json", command->is_json,
-                        "Print one JSON object per variant or cut point");
+                        "Print one JSON object per variant or crash point");
   explore_app->add_flag("--defects", command->lists_defects,
                         "List the broker bugs that `defect: name` can inject");
   explore_app->callback([command, &exit_code] {

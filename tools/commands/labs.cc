@@ -9,6 +9,7 @@
 
 #include "protocol/base/terminal_text.h"
 #include "tools/cli/exit_code.h"
+#include "tools/cli/terminal.h"
 #include "tools/scenario/labs/copy.h"
 #include "tools/scenario/labs/lookup.h"
 #include "tools/scenario/labs/scenario_files.h"
@@ -29,7 +30,7 @@ int list_labs(const std::vector<BuiltInScenario>& labs) {
   for (const BuiltInScenario& lab : labs) width = std::max(width, lab.name.size());
   for (const BuiltInScenario& lab : labs) {
     const auto parsed = scenario::parse_scenario(std::string(lab.name), std::string(lab.text));
-    fmt::print("{:{}}  {}\n", lab.name, width, parsed.scenario.title);
+    print_wrapped(fmt::format("{:{}}  {}\n", lab.name, width, parsed.scenario.title));
   }
   return exit_held;
 }

@@ -87,7 +87,7 @@ client::Task<fencing::Recovery> recover(client::ClusterClient& cluster, TopicPar
 int run(const RecoverOptions& options) {
   const auto partition = scenario::parse_partition(options.partition);
   if (!partition)
-    return refuse("recover", "'" + options.partition + "' is not TOPIC-PARTITION, as state-0");
+    return refuse("recover", "'" + options.partition + "' is not TOPIC-PARTITION, such as state-0");
   const Result<Duration> stall_timeout = scenario::parse_duration(options.stall_timeout);
   if (!stall_timeout) return refuse("recover", "--stall-timeout: " + stall_timeout.error().text);
   Result<std::unique_ptr<ClusterCommand>> command = ClusterCommand::make(options.cluster);
@@ -103,8 +103,8 @@ int run(const RecoverOptions& options) {
 
 void add_recover(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<RecoverOptions>();
-  CLI::App* recover = app.add_subcommand(
-      "recover", "Print the latest committed value of each key, read up to the high watermark");
+  CLI::App* recover =
+      app.add_subcommand("recover", "Print the latest committed value of each key in a partition");
   options->cluster.add_to(*recover);
   recover->add_option("partition", options->partition, "TOPIC-PARTITION, such as state-0")
       ->required();

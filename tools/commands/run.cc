@@ -13,6 +13,7 @@
 #include "protocol/base/terminal_text.h"
 #include "tools/cli/cluster_command.h"
 #include "tools/cli/exit_code.h"
+#include "tools/cli/terminal.h"
 #include "tools/conform/topic_cleaner.h"
 #include "tools/scenario/engine.h"
 #include "tools/scenario/kafka/cluster_pool.h"
@@ -81,7 +82,8 @@ Result<scenario::RunOptions> run_options(const RunCommand& command) {
     Result<ClusterAccess> access = cluster_access(command.cluster);
     if (!access) return access.error();
     if (options.as_version)
-      return invalid_argument("a real cluster is what it is; leave out --as-version");
+      return invalid_argument(
+          "--as-version applies only to the simulated cluster; leave it out with --bootstrap");
     options.bootstrap = std::move(access->bootstrap);
     options.bootstrap_text = std::move(access->bootstrap_text);
     options.transport = std::move(access->transport);
@@ -113,9 +115,13 @@ int run_and_report(const RunCommand& command, const std::vector<scenario::Scenar
   scenario::ReportMode mode = scenario::ReportMode::text;
   if (command.is_quiet) mode = scenario::ReportMode::quiet;
   if (command.is_json) mode = scenario::ReportMode::json;
+  const Terminal terminal = command.is_json ? Terminal() : output_terminal();
   scenario::Report report(
-      mode, isatty(STDOUT_FILENO) != 0,
-      [](std::string_view text) { std::fwrite(text.data(), 1, text.size(), stdout); },
+      mode, terminal.has_colours,
+      [terminal](std::string_view text) {
+        const std::string fitted = wrapped(text, terminal.width);
+        std::fwrite(fitted.data(), 1, fitted.size(), stdout);
+      },
       html.is_open() ? [&page](std::string_view object) { page.add(object); }
                      : scenario::Report::Write());
   if (!command.shows_wire) report.fold_wire_traffic();

@@ -98,7 +98,7 @@ Strike draw_strike(Torture& torture) {
 asio::awaitable<void> stop_and_wake(Torture& torture, Instant begin, Strike strike) {
   WorkerProcess& process = *torture.workers[strike.worker];
   report_strike(torture, begin, strike.worker,
-                fmt::format("stopped for {} ms", to_milliseconds(strike.pause)));
+                fmt::format("paused for {} ms", to_milliseconds(strike.pause)));
   process.send(SIGSTOP);
   co_await torture.wait(strike.pause);
   process.send(SIGCONT);
@@ -109,21 +109,20 @@ asio::awaitable<void> stop_and_wake(Torture& torture, Instant begin, Strike stri
 asio::awaitable<void> cut_off(Torture& torture, Instant begin, Strike strike) {
   Proxy& proxy = *torture.proxies[strike.worker];
   report_strike(torture, begin, strike.worker,
-                fmt::format("cut off for {} ms", to_milliseconds(strike.pause)));
+                fmt::format("disconnected for {} ms", to_milliseconds(strike.pause)));
   proxy.cut();
   co_await torture.wait(strike.pause);
   proxy.heal(strike.drops_links);
   report_strike(torture, begin, strike.worker,
-                strike.drops_links ? "reached again, its connections ended"
-                                   : "reached again, what was sent arrives");
+                strike.drops_links ? "reachable again; its old connections are closed"
+                                   : "reachable again; its delayed requests arrive");
 }
 
 asio::awaitable<void> begin_again(Torture& torture, Instant begin, Strike strike) {
   co_await torture.wait(strike.until_next_life);
   if (torture.is_interrupted) co_return;
   Result<void> started = torture.workers[strike.worker]->start();
-  report_strike(torture, begin, strike.worker,
-                started.ok() ? "started again" : started.error().text);
+  report_strike(torture, begin, strike.worker, started.ok() ? "restarted" : started.error().text);
 }
 
 void give_up(Torture& torture, Error failure) {
@@ -147,14 +146,15 @@ asio::awaitable<void> ask_to_end(Torture& torture, std::size_t worker) {
   const Instant deadline = torture.clock().now() + patience_at_end;
   while (process.is_running() && torture.clock().now() < deadline) co_await torture.pause();
   if (process.is_running())
-    torture.broken.push_back(fmt::format("worker {} was asked to end, and did not in {} s", worker,
-                                         to_milliseconds(patience_at_end) / 1000));
+    torture.broken.push_back(
+        fmt::format("worker {} did not exit within {} s of being asked to stop", worker,
+                    to_milliseconds(patience_at_end) / 1000));
 }
 
 asio::awaitable<void> kill_and_begin_again(Torture& torture, Instant begin, Strike strike) {
   WorkerProcess& process = *torture.workers[strike.worker];
   const bool is_asked = strike.kind == Strike::Kind::end;
-  report_strike(torture, begin, strike.worker, is_asked ? "asked to end" : "killed");
+  report_strike(torture, begin, strike.worker, is_asked ? "asked to stop" : "killed");
   if (is_asked) co_await ask_to_end(torture, strike.worker);
   process.kill_and_wait();
   note_bad_end(torture, begin, strike.worker);
@@ -285,7 +285,7 @@ Task<Duration> consumer_session_timeout(client::ClusterClient& cluster) {
       if (config.name == key && timeout_ms) co_return milliseconds(*timeout_ms);
     }
   }
-  co_return Error{ErrorKind::refused, "the brokers have no " + key};
+  co_return Error{ErrorKind::refused, "the brokers do not report the setting " + key};
 }
 
 // Adds what is broken to torture->broken, and returns how much it has read.
@@ -334,7 +334,7 @@ Task<void> run_torture(Torture* torture) {
   if (torture->failure.has_value()) co_return *torture->failure;
   const Result<std::string> checked = co_await check_topics(torture, is_settled);
   if (!checked) co_return checked.error();
-  say(fmt::format("{} strikes, {} events, {}", strikes, torture->produced->value(), *checked));
+  say(fmt::format("{} faults, {} events, {}", strikes, torture->produced->value(), *checked));
   co_return Result<void>();
 }
 
@@ -368,7 +368,7 @@ Result<void> add_workers(Torture& torture, const std::filesystem::path& folder) 
 // What was done so far is checked all the same.
 void interrupt(Torture& torture) {
   torture.is_over = torture.is_interrupted = true;
-  say("asking the workers to end; a second signal kills them");
+  say("stopping the workers; a second signal kills them");
 }
 
 int report(const std::vector<std::string>& broken) {
@@ -392,7 +392,7 @@ int run(const TortureOptions& options) {
   std::error_code failure;
   const bool is_new_folder = std::filesystem::create_directories(folder, failure);
   if (failure)
-    return report_error("torture", Error{ErrorKind::io, "cannot make " + folder.string()});
+    return report_error("torture", Error{ErrorKind::io, "cannot create " + folder.string()});
   TortureTopics topics{name + "-in", name + "-state", name, options.partitions, options.replicas};
   if (options.has_output) topics.output = name + "-out";
   Torture torture{options, **command, topics, *duration, Random(options.seed, "plan"),
@@ -418,8 +418,7 @@ int run(const TortureOptions& options) {
 void add_torture(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<TortureOptions>();
   CLI::App* torture = app.add_subcommand(
-      "torture",
-      "Pause, cut off and kill workers, on a real cluster or simulated, and check their state");
+      "torture", "Check that workers keep their state under pauses, network cuts and kills");
   options->cluster.add_to(*torture);
   // The workers go through proxies of ours, which connect directly.
   torture->remove_option(torture->get_option("--proxy"));
@@ -445,10 +444,11 @@ void add_torture(CLI::App& app, int& exit_code) {
       ->capture_default_str();
   torture
       ->add_option("--protocol", options->protocol,
-                   "eager, cooperative, or consumer, whose sessions the brokers set (45 s)")
+                   "Rebalance protocol; with consumer, the brokers set the session timeout (45 s)")
       ->check(CLI::IsMember({"eager", "cooperative", "consumer"}))
       ->capture_default_str();
-  torture->add_option("--fence", options->fence, "generation, or none to see the corruption")
+  torture
+      ->add_option("--fence", options->fence, "Use none to turn fencing off and see the corruption")
       ->check(CLI::IsMember({"generation", "none"}))
       ->capture_default_str();
   torture->add_option("--logs", options->log_folder, "Folder for the workers' logs");

@@ -101,7 +101,7 @@ Result<std::vector<std::string>> worker_settings(const WorkerCommandOptions& opt
     const Result<Duration> duration = duration_of(flag, text);
     if (!duration) return duration.error();
     if (*duration == Duration())
-      return invalid_argument(flag + std::string(" has to be longer than 0s"));
+      return invalid_argument(flag + std::string(" must be longer than 0s"));
     settings.push_back(key + std::to_string(to_milliseconds(*duration)));
   }
   if (!options.protocol.empty()) fencing::add_protocol_settings(options.protocol, settings);
@@ -154,8 +154,9 @@ Result<void> run_with_status(fencing::Processor& processor, const WorkerCommandO
 
 int run(const WorkerCommandOptions& options) {
   if (options.parent > 0 && !die_with_parent(options.parent))
-    return report_error("worker", Error{ErrorKind::io, "process " + std::to_string(options.parent) +
-                                                           " is not the parent"});
+    return report_error("worker",
+                        Error{ErrorKind::io, "--parent: process " + std::to_string(options.parent) +
+                                                 " is not the parent"});
   Result<fencing::ProcessorOptions> processor = worker_options(options);
   if (!processor) return report_error("worker", processor.error());
   fencing::Processor tallies =
@@ -185,7 +186,7 @@ void add_policy_options(CLI::App* worker, WorkerCommandOptions* options) {
                    "Refuse a snapshot topic that is not compacted, instead of warning");
   worker
       ->add_option("--on-added-partitions", options->on_added_partitions,
-                   "What to do when the input has got more partitions, which moves keys")
+                   "What to do when partitions are added to the input, which moves keys")
       ->check(CLI::IsMember(added_partitions_names))
       ->capture_default_str();
   worker
@@ -203,8 +204,7 @@ void add_policy_options(CLI::App* worker, WorkerCommandOptions* options) {
 void add_worker(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<WorkerCommandOptions>();
   CLI::App* worker = app.add_subcommand(
-      "worker",
-      "Run the example service: fold events into per-key state, with one writer per partition");
+      "worker", "Run the example service, which keeps a count and a sum per key");
   options->cluster.add_to(*worker);
   worker->add_option("--group", options->group, "Consumer group")->required();
   worker->add_option("--input", options->input, "Topic with the events")->required();
@@ -236,7 +236,7 @@ void add_worker(CLI::App& app, int& exit_code) {
                      "[HOST:]PORT for /health and Prometheus /metrics (default host: 127.0.0.1)");
   worker
       ->add_option("--fence", options->fence,
-                   "generation, or none: the plain design, which loses snapshots")
+                   "Use none to turn fencing off; a stale owner can then overwrite snapshots")
       ->check(CLI::IsMember(fence_names))
       ->capture_default_str();
   worker->add_option("--parent", options->parent)->group("");  // how torture begins one

@@ -58,7 +58,7 @@ Task<Acquaintance> ask(client::ClusterClient& client) {
       co_await client.refresh_metadata(std::vector<std::string>());
   if (!metadata) co_return metadata.error();
   if (client.brokers().empty())
-    co_return Error{ErrorKind::cannot_connect, "the cluster names no broker"};
+    co_return Error{ErrorKind::cannot_connect, "the cluster's Metadata response lists no broker"};
   known.offer.broker_count = static_cast<int>(client.brokers().size());
   known.broker_id = client.brokers().begin()->first;
   known.address = client.brokers().begin()->second;
@@ -91,7 +91,7 @@ Result<Acquaintance> get_to_know(Side& side) {
   side.start(keep(ask(side.client()), place));
   side.run_until([&place] { return place->has_value(); }, waking_time_max);
   if (!place->has_value())
-    return Error{ErrorKind::cannot_connect, "the cluster does not become ready"};
+    return Error{ErrorKind::cannot_connect, "the cluster did not become ready in time"};
   return **place;
 }
 

@@ -217,8 +217,8 @@ std::string step_text(const Step& step, const Exchange& exchange, bool is_last) 
   const auto arguments = Writing(step, exchange).arguments();
   const std::string verb = protocol::snake_case(protocol::to_string(step.api));
   if (!arguments)
-    return fmt::format("  # no verb says this: {} v{} {}\n", protocol::to_string(step.api),
-                       step.version, step.body);
+    return fmt::format("  # no scenario verb can express this request: {} v{} {}\n",
+                       protocol::to_string(step.api), step.version, step.body);
   const std::string error = first_error(json::parse(exchange.answer, nullptr, false));
   std::string text =
       fmt::format("  - {}.{}: {}\n", step.actor.empty() ? "R" : step.actor, verb, *arguments);
@@ -236,13 +236,13 @@ std::string scenario_text(const Program& program, const Played& played, const Na
   const Difference& difference = *played.difference;
   const Step& last = program.steps[difference.step];
   std::string text = fmt::format(
-      "# Found by fencepost conform, seed {}: the shortest program that differs.\n"
-      "title: {} v{} is answered differently by {} and {}\n",
+      "# Found by fencepost conform, seed {}: the shortest program that differs.\ntitle: {} v{} "
+      "gets different responses from {} and {}\n",
       program.seed, protocol::to_string(last.api), last.version, "A", "B");
   text += fmt::format("look:\n  - \"A is {}, B is {}\"\n", names.one, names.other);
   text += fmt::format("as_version: \"{}\"\n", names.as_version);
   text += "topics:\n  x: {partitions: 2}\n  y: {partitions: 2}\nsteps:\n";
-  text += "  - note: what is not said by a verb stands in a comment\n";
+  text += "  - note: requests that no verb can express are shown as comments\n";
   for (std::size_t i = 0; i < program.steps.size(); ++i)
     if (!creates_the_topics(program.steps[i]) || i == difference.step)
       text += step_text(program.steps[i],
@@ -269,7 +269,9 @@ Result<Program> read_program(std::string_view text) {
     program.steps.push_back(std::move(*step));
   }
   if (program.steps.empty())
-    return Error{ErrorKind::malformed, "there is no program in it: no line begins with '#! '"};
+    return Error{
+        ErrorKind::malformed,
+        "the file holds no program: no line begins with '#! '; use a file from conform --out"};
   return program;
 }
 

@@ -84,7 +84,7 @@ class Filling {
     value = meaning(symbol);
     if (value.is_discarded()) {
       value = nullptr;
-      error = Error{ErrorKind::malformed, "no symbol is called " + text};
+      error = Error{ErrorKind::malformed, "unknown symbol " + text};
     }
   }
 
@@ -147,7 +147,7 @@ class Filling {
     const int version = wanted.value("version", 0);
     const protocol::MessageType* type = protocol::find_message_type(name);
     if (type == nullptr) {
-      error = Error{ErrorKind::malformed, "no message is called " + name};
+      error = Error{ErrorKind::malformed, "unknown message " + name};
       return nullptr;
     }
     json data = wanted.value("data", json::object());

@@ -40,7 +40,7 @@ class FailureComparison {
     ++programs_;
     equal_programs_ += found == 0 ? 1 : 0;
     answers_ += real->size();
-    show(fmt::format("{}: {} of {} answers equal", program.file, real->size() - found,
+    show(fmt::format("{}: {} of {} responses equal", program.file, real->size() - found,
                      real->size()));
     return real;
   }
@@ -49,8 +49,8 @@ class FailureComparison {
 
   [[nodiscard]] int summarize() const {
     const std::size_t equal = answers_ - differences_.size();
-    show(fmt::format("{} of {} programs equal to the end; {} of {} answers equal", equal_programs_,
-                     programs_, equal, answers_));
+    show(fmt::format("{} of {} programs equal to the end; {} of {} responses equal",
+                     equal_programs_, programs_, equal, answers_));
     const nlohmann::json summary{{"programs", programs_},
                                  {"equalPrograms", equal_programs_},
                                  {"answers", answers_},

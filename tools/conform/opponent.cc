@@ -102,7 +102,8 @@ Result<Opponent> opponent_of(Side& side, const Acquaintance& known,
   side.start(keep(ask(side.client(), known.broker_id), facts));
   side.run_until([&facts] { return facts->has_value(); }, std::chrono::seconds(30));
   if (!facts->has_value())
-    return Error{ErrorKind::cannot_connect, "the cluster does not describe its configuration"};
+    return Error{ErrorKind::cannot_connect,
+                 "the cluster did not respond to DescribeConfigs within 30 s"};
   if (!**facts) return (*facts)->error();
   take_over(***facts, opponent);
   for (const std::string& feature : options.features)

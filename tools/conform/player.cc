@@ -104,7 +104,7 @@ const char* failure_text(const Error& error) {
     case ErrorKind::cannot_connect:
       return "no connection";
     default:
-      return "an answer that cannot be read";
+      return "a response that cannot be decoded";
   }
 }
 

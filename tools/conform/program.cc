@@ -38,15 +38,16 @@ Result<Step> parse_step(std::string_view text) {
   const auto wrong = [&text](const char* what) {
     return Error{ErrorKind::malformed, std::string(what) + ": " + std::string(text)};
   };
-  if (!line.is_object()) return wrong("a step is a JSON object on one line");
+  if (!line.is_object()) return wrong("a step must be a JSON object on one line");
   const auto name = line.find("api");
-  if (name == line.end() || !name->is_string()) return wrong("a step names its api");
+  if (name == line.end() || !name->is_string()) return wrong("a step needs an api");
   const protocol::Api* api = protocol::find_api(name->get<std::string>());
-  if (api == nullptr) return wrong("no API has that name");
+  if (api == nullptr) return wrong("the step names an unknown API");
   const auto version = line.find("version");
-  if (version == line.end() || !version->is_number_integer()) return wrong("a step has a version");
+  if (version == line.end() || !version->is_number_integer())
+    return wrong("a step needs a version");
   const auto body = line.find("body");
-  if (body == line.end() || !body->is_object()) return wrong("a step has a body");
+  if (body == line.end() || !body->is_object()) return wrong("a step needs a body");
   const auto actor = line.find("actor");
   const bool has_actor = actor != line.end() && actor->is_string();
   return Step{api->key, version->get<int>(), body->dump(),

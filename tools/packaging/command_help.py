@@ -36,8 +36,9 @@ def parse_entries(section: str) -> list[Entry]:
     entries = []
     for text in re.findall(r"^  (\S.*(?:\n {3,}.*)*)", section, re.MULTILINE):
         first, _, rest = text.partition("\n")
-        # CLI11 starts a description in column 30, or on the next line after a long term.
-        term, description = (first, rest) if rest else (first[:28], first[28:])
+        # A description starts after a gap, by column 30, or on the next line after a long term.
+        column = min((first + "  ").index("  "), 28)
+        term, description = (first, rest) if rest else (first[:column], first[column:])
         entries.append(Entry(" ".join(term.split()), " ".join(description.split())))
     return entries
 
@@ -48,8 +49,8 @@ def read_commands(program: Path, *words: str) -> Iterator[Command]:
     usage, _, rest = rest.partition("\n")
     command = Command(" ".join(["fencepost", *words]), description.strip(), usage, [], [], [])
     for section in re.split(r"\n\n+", rest.strip()):
-        if section.startswith("Subcommands:"):
-            command.subcommands = parse_entries(section)
+        if section.startswith(("Subcommands:", "Commands for ")):
+            command.subcommands += parse_entries(section)
         elif re.match(r"Positionals:|.*:\n  -", section):
             command.arguments += parse_entries(section)
         else:

@@ -140,14 +140,15 @@ class VariantRun {
     }
     for (const auto& [name, run] : background_)
       if (started_.count(name) != 0)
-        report_.failure("nobody awaited '" + name + "'; add: await: " + name,
+        report_.failure("no step awaits '" + name + "'; add: await: " + name,
                         run->step->place.line);
     for (const auto& [step, fault] : planned_)
       if (faults().cancel(fault))
-        report_.failure("step " + std::to_string(step) +
-                            (fault.is_crash ? ": the moment of the crash never came"
-                                            : ": no request fits the rule, so that it did nothing"),
-                        scenario_.steps[static_cast<std::size_t>(step - 1)].place.line);
+        report_.failure(
+            "step " + std::to_string(step) +
+                (fault.is_crash ? ": the broker never reached the point named in crash_at"
+                                : ": no request matched this fault rule, so it had no effect"),
+            scenario_.steps[static_cast<std::size_t>(step - 1)].place.line);
   }
 
   bool check_cluster() {
@@ -197,10 +198,11 @@ class VariantRun {
     } else if (step.as) {
       started_.insert(*step.as);
       background_[*step.as] = run;
-      report.remark = "goes on in the background as " + *step.as;
+      report.remark = "continues in the background as " + *step.as;
       return true;
     } else if (!stage_.finish(*run)) {
-      report_.failure("step " + std::to_string(report.number) + " waits for what never comes");
+      report_.failure("step " + std::to_string(report.number) +
+                      " can never finish: nothing that it waits for is pending");
       return false;
     }
     take_answer(*run, report);
@@ -216,7 +218,7 @@ class VariantRun {
     const std::shared_ptr<StepRun> run = at->second;
     started_.erase(name);
     if (!stage_.finish(*run)) {
-      report_.failure("'" + name + "' waits for what never comes");
+      report_.failure("'" + name + "' can never finish: nothing that it waits for is pending");
       return false;
     }
     take_answer(*run, report);
@@ -235,7 +237,8 @@ class VariantRun {
     }
     const std::size_t count = faults().release(name);
     if (count == 0) {
-      report_.failure("nothing is held as '" + name + "': no request has come that fits");
+      report_.failure("nothing is held as '" + name +
+                      "': no request has matched the hold rule yet");
       return false;
     }
     report.remark = "delivers " + std::to_string(count) + (count == 1 ? " message" : " messages") +

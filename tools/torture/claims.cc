@@ -57,7 +57,7 @@ void check_snapshots(const SeenPartition& partition,
     const Tally expected = is_known ? history->second.at(tally->last_offset) : Tally();
     if ((!is_known || expected != *tally) && wrong++ < shown_max)
       broken->push_back(place(partition, snapshot) + " is '" + snapshot.value +
-                        "', the events give '" + to_string(expected) + "'");
+                        "', but the input gives '" + to_string(expected) + "'");
     if (!tally.has_value()) continue;
     Tally& last = (*newest)[snapshot.key];
     if (tally->last_offset < last.last_offset && older++ < shown_max)
@@ -81,7 +81,7 @@ std::vector<std::string> broken_claims(const SeenPartition& partition) {
     broken.push_back("in-" + std::to_string(partition.index) + ": the group has committed " +
                      std::to_string(partition.committed_offset) + ", but event " +
                      std::to_string(event.offset) + " of key " + event.key +
-                     " is in no snapshot that survives");
+                     " is in no surviving snapshot");
   }
   for (std::string& claim : broken_progress(partition)) broken.push_back(std::move(claim));
   return broken;
@@ -93,7 +93,7 @@ std::vector<std::string> broken_progress(const SeenPartition& partition) {
   if (partition.is_settled && partition.committed_offset < end)
     broken.push_back("in-" + std::to_string(partition.index) + ": the events end at " +
                      std::to_string(end) + ", but the group has committed " +
-                     std::to_string(partition.committed_offset) + " and goes no further");
+                     std::to_string(partition.committed_offset) + " and makes no progress");
   return broken;
 }
 

@@ -53,7 +53,7 @@ std::vector<std::string> check_keys(const std::vector<SeenPartition>& partitions
         history.output, [home](const SeenOutput& it) { return it.partition != home; });
     std::string text = stray == history.output.end()
                            ? check(key, history)
-                           : fmt::format("{}, and belongs in out-{}", describe(*stray), home);
+                           : fmt::format("{}, but it belongs in out-{}", describe(*stray), home);
     if (!text.empty() && broken.size() < wrong_keys_shown_max) broken.push_back(std::move(text));
   }
   return broken;
@@ -67,10 +67,10 @@ std::string check_tallies(const std::string& key, const KeyHistory& history) {
     if (i == history.output.size())
       return fmt::format("the output lacks '{}' for key {}", expected, key);
     if (history.output[i].value != expected)
-      return fmt::format("{}, the events give '{}'", describe(history.output[i]), expected);
+      return fmt::format("{}, but the input gives '{}'", describe(history.output[i]), expected);
   }
   if (history.output.size() == history.events.size()) return {};
-  return describe(history.output[history.events.size()]) + ", for no committed event";
+  return describe(history.output[history.events.size()]) + ", but no committed event produced it";
 }
 
 std::string check_session(const SeenOutput& summary, std::span<const SeenEvent> events) {
@@ -88,7 +88,7 @@ std::string check_session(const SeenOutput& summary, std::span<const SeenEvent> 
   const std::string expected = fmt::format(R"({{"count":{},"sum":{},"first_ms":{},"last_ms":{}}})",
                                            events.size(), sum, first_ms, last_ms);
   if (summary.value != expected)
-    return fmt::format("{}, the events give '{}'", describe(summary), expected);
+    return fmt::format("{}, but the input gives '{}'", describe(summary), expected);
   if (summary.timestamp < last_ms + session_gap.count())
     return describe(summary) + ", written before its timer was due";
   return {};
@@ -100,7 +100,8 @@ std::string check_sessions(const std::string& key, const KeyHistory& history) {
     const auto count = static_cast<std::size_t>(
         leading_number(std::string_view(summary.value).substr(summary.value.find(':') + 1)));
     if (count == 0 || count > events.size())
-      return fmt::format("{}, but {} events are left for it", describe(summary), events.size());
+      return fmt::format("{}, but {} input events remain for that session", describe(summary),
+                         events.size());
     if (std::string text = check_session(summary, events.first(count)); !text.empty()) return text;
     events = events.subspan(count);
   }

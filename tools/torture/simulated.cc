@@ -53,7 +53,8 @@ void SimulatedTorture::add_to(CLI::App& torture) {
     for (const CLI::Option* it : others)
       if (it->count() > 0 && it->get_name() != "--seed" && it->get_name() != "--fence" &&
           it->get_name() != "--help")
-        return it->get_name() + " is for a real cluster; in a simulation the seed decides";
+        return it->get_name() +
+               " applies only to a real cluster; with --simulated, the seed chooses the setup";
     return std::string();
   });
   torture.add_option("--runs", runs, "Number of seeds, counting up from --seed")
@@ -65,7 +66,8 @@ void SimulatedTorture::add_to(CLI::App& torture) {
           ->check(CLI::Range(1, 256))
           ->capture_default_str()
           ->needs(simulated);
-  torture.add_option("--faults", faults, "Inject only these faults of the seed, as 2,5 or none")
+  torture
+      .add_option("--faults", faults, "Inject only these faults of the seed, such as 2,5, or none")
       ->needs(simulated);
   torture.add_flag("--trace", traces, "Print faults, cluster events and the workers' logs")
       ->needs(simulated)
@@ -77,7 +79,8 @@ int SimulatedTorture::run(std::uint64_t seed, const std::string& fence) const {
   if (fence == "none") options.fence = fencing::Fence::none;
   if (!faults.empty()) {
     options.faults = parse_fault_numbers(faults);
-    if (!options.faults) return refuse("torture", "--faults takes fault numbers, as 2,5, or none");
+    if (!options.faults)
+      return refuse("torture", "--faults takes fault numbers, such as 2,5, or none");
   }
   if (traces) options.trace = say;
   const bool shows_progress = !traces && isatty(STDERR_FILENO) != 0;

@@ -79,7 +79,7 @@ void WorkerProcess::note_end(ExitStatus status) {
   else if (status.code != 0)
     bad_end_ = "ended with exit code " + std::to_string(status.code);
   else if (!is_asked_to_end_)
-    bad_end_ = "ended without being asked";
+    bad_end_ = "exited unexpectedly";
   else
     return;
   *bad_end_ += ", see " + log_file_;

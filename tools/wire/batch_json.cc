@@ -50,7 +50,7 @@ Result<std::string> message_json(const std::string& head, std::string_view membe
 
 // What the record of a control batch marks.
 Result<std::string> control_json(const Record& record) {
-  if (!record.key || !record.value) return malformed("a control record without key or value");
+  if (!record.key || !record.value) return malformed("a control record has no key or no value");
   Reader key(*record.key);
   const std::int16_t version = key.int16();
   const std::int16_t type = key.int16();
@@ -110,8 +110,8 @@ Result<std::string> metadata_record_json(const SharedBytes& value) {
   if (!frame) return in_field(frame.error(), "value", 0);
   const MessageType* type = find_metadata_record_type(frame->type);
   if (type == nullptr)
-    return Error{ErrorKind::malformed, fmt::format("record type {}, not known here", frame->type),
-                 1, "value.type"};
+    return Error{ErrorKind::malformed, fmt::format("unknown record type {}", frame->type), 1,
+                 "value.type"};
   const Result<std::string> data = type->to_json(frame->body, static_cast<int>(frame->version));
   if (!data) return in_field(data.error(), "value", value.size() - frame->body.size());
   return fmt::format(R"({{"type":{},"name":"{}","version":{},"data":{}}})", frame->type,

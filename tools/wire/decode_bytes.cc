@@ -85,7 +85,7 @@ Result<FrameRange> next_frame(const SharedBytes& bytes, std::size_t begin, bool 
   reader.skip(begin);
   const std::int32_t size = reader.int32();
   if (reader.failed() || size <= 0 || static_cast<std::size_t>(size) > reader.remaining())
-    return malformed("a frame that is cut off", begin, "size");
+    return malformed("the frame is truncated", begin, "size");
   return FrameRange{reader.offset(), reader.offset() + static_cast<std::size_t>(size), true};
 }
 
@@ -284,10 +284,10 @@ Failure decode_batches(Printer& printer, const SharedBytes& bytes) {
     if (!json) return shifted(json.error(), at);
     documents.push_back(*json);
     if (!batch->is_crc_valid())
-      failure = malformed("a CRC that does not match the content", at + 17, "crc");
+      failure = malformed("the CRC does not match the content", at + 17, "crc");
     at += batch->bytes().size();
   }
-  if (documents.empty()) return malformed("no batch", 0, {});
+  if (documents.empty()) return malformed("the input holds no record batch", 0, {});
   if (printer.is_annotated()) return failure;
   if (documents.size() == 1) {
     printer.json(documents.front());

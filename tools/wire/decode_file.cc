@@ -123,7 +123,7 @@ Failure decode_file(Printer& printer, std::string_view path, const SharedBytes& 
   if (!is_offset_index && name.extension != ".timeindex") return unknown_file_name();
   if (!name.base_offset)
     return invalid_argument(
-        "an index has to be named after its base offset, as 00000000000000000000.index");
+        "an index file must be named after its base offset, such as 00000000000000000000.index");
   return is_offset_index ? decode_offset_index(printer, *name.base_offset, bytes)
                          : decode_time_index(printer, *name.base_offset, bytes);
 }

@@ -84,8 +84,7 @@ Failure decode_segment(Printer& printer, std::string_view topic, const ReadBytes
           fmt::format(R"({{"position":{},{})", position, std::string_view(*json).substr(1)));
     }
     if (!failure && !batch->is_crc_valid())
-      failure =
-          malformed("a CRC that does not match the content", position + layout::crc_at, "crc");
+      failure = malformed("the CRC does not match the content", position + layout::crc_at, "crc");
     position += bytes.size();
   }
 }

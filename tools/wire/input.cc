@@ -66,8 +66,10 @@ Result<SharedBytes> parse_hex(std::string_view text) {
     }
   }
   if (high >= 0)
-    return wrong(fmt::format("bad hex: the digit at character {} has no second one", high_at + 1),
-                 high_at);
+    return wrong(
+        fmt::format("bad hex: the digit at character {} is unpaired; each byte needs two digits",
+                    high_at + 1),
+        high_at);
   return SharedBytes(std::move(bytes));
 }
 

@@ -31,8 +31,8 @@ Result<Line> split(std::string_view text) {
     const std::size_t tab = text.find('\t');
     if (tab == std::string_view::npos)
       return invalid_argument(
-          "a line has four columns, separated by tabs: api, version, request or "
-          "response, and the message");
+          "a line must have four columns, separated by tabs: api, version, request or response, "
+          "and the message");
     column = text.substr(0, tab);
     text.remove_prefix(tab + 1);
   }

@@ -70,7 +70,7 @@ Result<int> parse_version(const MessageInfo& info, std::string_view text) {
   const auto [first, last] = std::pair(info.valid_versions.first, info.valid_versions.last);
   if (text.empty())
     return invalid_argument(
-        fmt::format("give the version: {} has {} to {}", info.name, first, last));
+        fmt::format("give the version: {} has versions {} to {}", info.name, first, last));
   return Error{ErrorKind::unsupported_version,
                fmt::format("{} has versions {} to {}, not {}", info.name, first, last, text),
                0,

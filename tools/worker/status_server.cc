@@ -65,9 +65,9 @@ Result<client::Address> StatusServer::start(client::Address address) {
   else if (!server_->bind_to_port(address.host, asked))
     address.port = -1;
   if (address.port < 0)
-    return Error{ErrorKind::io, "--http: cannot listen on " +
-                                    to_string(client::Address{address.host, asked}) +
-                                    ": the port is in use, or the host is not of this machine"};
+    return Error{ErrorKind::io,
+                 "--http: cannot listen on " + to_string(client::Address{address.host, asked}) +
+                     ": the port is in use, or the address is not one of this machine's"};
   thread_ = std::thread([this] { server_->listen_after_bind(); });
   // Before that, stop() would have no effect.
   while (!server_->is_running()) std::this_thread::yield();

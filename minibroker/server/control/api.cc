@@ -95,14 +95,16 @@ Json operation_of(const ControlRoute& route) {
   if (Json parameters = parameters_of(route); !parameters.empty())
     operation["parameters"] = std::move(parameters);
   if (Json body = body_of(route); !body.is_null()) operation["requestBody"] = std::move(body);
-  operation["responses"] = {{"2XX", {{"description", "Done, or what was asked for"}}},
-                            {"400", {{"description", "A wrong value: error, field"}}},
-                            {"401", {{"description", "The token is missing or wrong"}}},
-                            {"403", {{"description", "Foreign Origin or Host header"}}},
-                            {"404", {{"description", "There is no such thing: error"}}},
-                            {"408", {{"description", "What was waited for did not happen"}}},
-                            {"409", {{"description", "The cluster is in no state for it: error"}}},
-                            {"413", {{"description", "The body is larger than 1 MiB"}}}};
+  operation["responses"] = {
+      {"2XX", {{"description", "Success"}}},
+      {"400", {{"description", "Invalid value; `error` says why, and `field` names it"}}},
+      {"401", {{"description", "The token is missing or wrong"}}},
+      {"403", {{"description", "Foreign Origin or Host header"}}},
+      {"404", {{"description", "Not found; `error` says what is missing"}}},
+      {"408", {{"description", "The wait timed out"}}},
+      {"409",
+       {{"description", "The cluster's current state does not allow this; `error` says why"}}},
+      {"413", {{"description", "The body is larger than 1 MiB"}}}};
   return operation;
 }
 
@@ -135,8 +137,8 @@ ControlAnswer answer_control(ControlledCluster& controlled, const ControlRequest
     if (!values.ok()) return refuse(400, values.error().text, values.error().field);
     return route.answer(controlled, *values);
   }
-  if (is_path_known) return refuse(405, request.path + " has no " + request.method);
-  return refuse(404, "there is no " + request.path + "; /openapi.json lists what there is");
+  if (is_path_known) return refuse(405, request.path + " does not support " + request.method);
+  return refuse(404, "there is no route " + request.path + "; /openapi.json lists the routes");
 }
 
 std::string open_api_document() {
@@ -144,7 +146,7 @@ std::string open_api_document() {
   for (const ControlRoute& route : control_routes())
     paths[std::string(route.path)][lower_case(route.method)] = operation_of(route);
   paths["/v1/events"]["get"] = {
-      {"summary", "Every event from now on, one JSON object a line, for as long as it is read"},
+      {"summary", "Stream all events from now on, as one JSON object per line"},
       {"responses",
        {{"200",
          {{"description", "{\"at_ms\": ..., \"text\": ...}"},

@@ -37,7 +37,7 @@ bool has_partitions(protocol::ApiKey api_key) {
 
 Result<void> check_fault_rule(const sim::FaultRule& rule) {
   if (rule.count == 0 || rule.count < -1)
-    return invalid_field("count", "has to be at least 1, or -1 for no end");
+    return invalid_field("count", "has to be at least 1, or -1 for no limit");
   if (rule.skip < 0) return invalid_field("skip", "has to be at least 0");
   if (rule.partition.value_or(0) < 0) return invalid_field("partition", "has to be at least 0");
   if (rule.partition && rule.api_key && !has_partitions(*rule.api_key))
@@ -47,11 +47,12 @@ Result<void> check_fault_rule(const sim::FaultRule& rule) {
   const bool holds =
       rule.action == sim::FaultAction::hold || rule.action == sim::FaultAction::hold_reply;
   if (holds && rule.name.empty())
-    return invalid_field("name", "is missing: what is held is released by it");
+    return invalid_field(
+        "name", "is missing: a hold rule needs a name, by which its messages are released");
   if (rule.action != sim::FaultAction::error) return {};
   if (!rule.api_key) return invalid_field("api", "is missing: the action error needs it");
   if (!can_answer_with_error(*rule.api_key))
-    return invalid_field("api", "is one that cannot be answered with one error");
+    return invalid_field("api", "names an API whose response has no single error code to set");
   return {};
 }
 

@@ -24,7 +24,7 @@ ControlAnswer no_rule(std::int64_t id) {
 ControlAnswer unknown_error(const std::string& name) {
   std::vector<std::string_view> names;
   for (const protocol::ErrorCodeInfo& info : protocol::error_codes()) names.push_back(info.name);
-  return refuse(400, "no error is called '" + name + "'" + did_you_mean(name, names), "error");
+  return refuse(400, "unknown error '" + name + "'" + did_you_mean(name, names), "error");
 }
 
 // What an action needs besides, and does not have, or has of another one.
@@ -34,9 +34,10 @@ std::optional<ControlAnswer> check(const FaultRule& rule, const ControlValues& v
   if (rule.action != FaultAction::error && values.has("error"))
     return refuse(400, "is for the action error only", "error");
   if (rule.action == FaultAction::delay && !values.has("delay_ms"))
-    return refuse(400, "is missing: how late the request arrives", "delay_ms");
+    return refuse(400, "is missing: the action delay needs it", "delay_ms");
   if (rule.action == FaultAction::error && !values.has("error"))
-    return refuse(400, "is missing: what the answer is", "error");
+    return refuse(400, "is missing: the action error needs an error name, such as NOT_COORDINATOR",
+                  "error");
   const Result<void> checked = check_fault_rule(rule);
   if (checked) return std::nullopt;
   return refuse(400, checked.error().text, checked.error().field);
@@ -122,34 +123,35 @@ ControlAnswer release(ControlledCluster& controlled, const ControlValues& values
 }
 
 constexpr std::string_view action_meanings =
-    "hold: the request waits until its name is released, and what its connection sends later too. "
-    "drop: the request never arrives, nor does anything more of its connection. "
-    "lose_reply: the request takes effect, and the connection closes instead of an answer. "
-    "hold_reply: the request takes effect; its answer waits until its name is released, and later "
-    "ones of the connection too. "
-    "delay: the request arrives delay_ms later, and nothing of its connection before it. "
-    "duplicate: the request arrives twice; the second answer is dropped. "
-    "reorder: the request arrives after the next one that the rule matches. "
-    "error: the request has no effect; its answer has the error. "
-    "close: the request has no effect; the connection closes";
+    "hold: the request waits until its name is released, and so do later requests on its "
+    "connection. drop: the request never arrives, nor do later ones on its connection. lose_reply: "
+    "the request takes effect, and the connection closes without a response. hold_reply: the "
+    "request takes effect; its response, and later ones on the connection, wait until its name is "
+    "released. delay: the request arrives delay_ms later, and later ones on its connection wait "
+    "for it. duplicate: the request arrives twice; the second response is dropped. reorder: the "
+    "request arrives after the next one that the rule matches. error: the request has no effect, "
+    "and gets a response with the error. close: the request has no effect, and the connection "
+    "closes";
 
 std::vector<ControlField> rule_fields() {
   const auto body = FieldPlace::body;
   ControlField action{"action", body, FieldType::text, action_meanings, true};
   for (std::string_view name : sim::fault_action_names()) action.words.push_back(name);
-  ControlField count{"count", body, FieldType::integer,
-                     "How many messages it takes; -1: all until it is removed; 1 unless said"};
+  ControlField count{
+      "count", body, FieldType::integer,
+      "Number of messages to affect; -1 for all until the rule is removed (default: 1)"};
   count.min = -1;
   constexpr std::string_view pattern =
       "Only ids that match this RE2 expression as a whole, such as relay-.*";
   return {action,
-          {"name", body, FieldType::text, "Of what is held; it is released by it"},
-          {"api", body, FieldType::text, "Only this API, as EndTxn"},
+          {"name", body, FieldType::text,
+           "For hold and hold_reply: the name under which the messages are released"},
+          {"api", body, FieldType::text, "Only this API, such as EndTxn"},
           {"client_id", body, FieldType::text, "Only requests of this client.id"},
           {"topic", body, FieldType::text, "Only requests that name this topic"},
-          {"transactional_id", body, FieldType::text, "Only requests that name this id"},
+          {"transactional_id", body, FieldType::text, "Only requests with this transactional.id"},
           {"group_id", body, FieldType::text, "Only requests that name this group"},
-          {"from_broker", body, FieldType::integer, "Only requests of this broker"},
+          {"from_broker", body, FieldType::integer, "Only requests from this broker"},
           {"to_broker", body, FieldType::integer, "Only requests to this broker"},
           {"partition", body, FieldType::integer,
            "Only requests that name this partition, of `topic` if that is given"},
@@ -157,10 +159,11 @@ std::vector<ControlField> rule_fields() {
           {"client_id_pattern", body, FieldType::text, pattern},
           {"transactional_id_pattern", body, FieldType::text, pattern},
           {"group_id_pattern", body, FieldType::text, pattern},
-          {"skip", body, FieldType::integer, "How many matching requests pass first"},
+          {"skip", body, FieldType::integer, "Number of matching requests to let through first"},
           count,
-          {"delay_ms", body, FieldType::milliseconds, "Of delay: how late the request arrives"},
-          {"error", body, FieldType::text, "Of error: its name, as NOT_COORDINATOR"}};
+          {"delay_ms", body, FieldType::milliseconds, "For delay: the delay in milliseconds"},
+          {"error", body, FieldType::text,
+           "For error: the name of the error, such as NOT_COORDINATOR"}};
 }
 
 }  // namespace
@@ -176,33 +179,33 @@ const protocol::Api* api_named(const std::string& name) {
 ControlAnswer unknown_api(const std::string& name) {
   std::vector<std::string_view> names;
   for (const protocol::Api& api : protocol::apis()) names.push_back(api.name);
-  return refuse(400, "no API is called '" + name + "'" + did_you_mean(name, names), "api");
+  return refuse(400, "unknown API '" + name + "'" + did_you_mean(name, names), "api");
 }
 
 std::vector<ControlRoute> fault_routes() {
   const ControlField id = path_field("id", FieldType::integer, "The rule's id");
   return {
-      {"POST", "/v1/faults", "Add a rule; the first that matches a message takes it", rule_fields(),
-       add},
-      {"GET", "/v1/faults", "All rules with their hits", {}, list},
+      {"POST", "/v1/faults", "Add a fault rule; the first rule that matches a message applies",
+       rule_fields(), add},
+      {"GET", "/v1/faults", "List all rules with their hit counts", {}, list},
       {"DELETE",
        "/v1/faults",
-       "Remove all rules; what they hold stays held, which POST /v1/reset delivers",
+       "Remove all rules; held messages stay held until they are released or POST /v1/reset",
        {},
        clear},
       {"GET",
        "/v1/faults/{id}",
-       "One rule with its hits",
+       "Get one rule with its hit count",
        {id,
         {"until_hits", FieldPlace::query, FieldType::integer,
-         "Wait until it has taken this many messages"},
+         "Wait until the rule has matched this many messages"},
         wait_field()},
        show},
-      {"DELETE", "/v1/faults/{id}", "Remove a rule; what it holds stays held", {id}, remove},
+      {"DELETE", "/v1/faults/{id}", "Remove a rule; its held messages stay held", {id}, remove},
       {"POST",
        "/v1/held/{name}/release",
-       "Deliver what is held under a name, in the order it was held",
-       {path_field("name", FieldType::text, "The name that the rule gave")},
+       "Deliver the messages that are held under a name, in their original order",
+       {path_field("name", FieldType::text, "The name in the hold rule")},
        release},
   };
 }

@@ -64,7 +64,7 @@ Error unknown(std::span<const ControlField> fields, FieldPlace place, const std:
   std::vector<std::string_view> known;
   for (const ControlField& field : fields)
     if (field.place == place) known.push_back(field.name);
-  return wrong(name, "is not known here" + did_you_mean(name, known));
+  return wrong(name, "is not a known field" + did_you_mean(name, known));
 }
 
 Result<Json> body_of(const ControlRequest& request) {

@@ -79,7 +79,8 @@ std::vector<ControlRoute> history_routes() {
   const auto query = FieldPlace::query;
   const ControlField after{"after", query, FieldType::integer,
                            "Only ids above this one; pass `next` of the previous response"};
-  const ControlField limit{"limit", query, FieldType::integer, "At most this many", false, {}, 1};
+  const ControlField limit{"limit", query, FieldType::integer, "Maximum number of entries", false,
+                           {},      1};
   ControlField outcome{"outcome", query, FieldType::text, "Only this outcome"};
   for (int i = 0; i <= static_cast<int>(sim::RequestOutcome::unacknowledged); ++i)
     outcome.words.push_back(to_string(static_cast<sim::RequestOutcome>(i)));

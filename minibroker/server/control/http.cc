@@ -153,7 +153,7 @@ class ControlServer::Impl {
   }
 
  private:
-  static ControlAnswer ending() { return refuse(503, "the server is ending"); }
+  static ControlAnswer ending() { return refuse(503, "the server is shutting down"); }
 
   // ---- on HTTP's threads
 

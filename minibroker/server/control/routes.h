@@ -40,10 +40,10 @@ inline std::optional<ControlAnswer> refuse_unknown_broker(const Cluster& cluster
                                                           std::string_view field) {
   const std::vector<int> ids = cluster.broker_ids();
   if (!id || std::ranges::find(ids, *id) != ids.end()) return std::nullopt;
-  return refuse(
-      400,
-      "there is no broker " + std::to_string(*id) + "; they are 1 to " + std::to_string(ids.size()),
-      field);
+  return refuse(400,
+                "there is no broker " + std::to_string(*id) + "; the broker ids are 1 to " +
+                    std::to_string(ids.size()),
+                field);
 }
 
 inline ControlField path_field(std::string_view name, FieldType type, std::string_view text) {
@@ -52,7 +52,7 @@ inline ControlField path_field(std::string_view name, FieldType type, std::strin
 // How long a request waits for what it asks for.
 inline ControlField wait_field() {
   return {"timeout_ms", FieldPlace::query, FieldType::milliseconds,
-          "How long to wait at most; 30000 unless said otherwise"};
+          "Maximum time to wait, in milliseconds (default: 30000)"};
 }
 inline ControlAnswer wait_for(bool has_happened, ControlAnswer now, const ControlValues& values) {
   now.is_waiting = !has_happened;

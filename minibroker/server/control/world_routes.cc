@@ -64,22 +64,21 @@ ControlAnswer change_broker(ControlledCluster& controlled, const ControlValues& 
   const std::optional<BrokerState> broker = find_broker(cluster, id);
   if (!broker) return no_broker(id);
   if (is_done) return answer(to_json(*broker));
-  return conflict("broker " + std::to_string(id) + " is in no state to " + action);
+  return conflict("broker " + std::to_string(id) + " is in the wrong state for " + action);
 }
 
 ControlAnswer truncate(ControlledCluster& controlled, const ControlValues& values) {
   if (controlled.cluster().truncate(*values.number("broker"), *values.text("topic"),
                                     *values.number("partition"), *values.integer("offset")))
     return answer(Json::object());
-  return conflict("only a broker that is down can lose the end of a log that it has");
+  return conflict("truncate needs a crashed broker that has a replica of the partition");
 }
 
 ControlAnswer plan_crash(ControlledCluster& controlled, const ControlValues& values) {
   const std::string point = *values.text("point");
   const auto points = sim::cut_points();
   if (std::ranges::find(points, point) == points.end())
-    return refuse(400, "no cut point is called '" + point + "'" + did_you_mean(point, points),
-                  "point");
+    return refuse(400, "unknown cut point '" + point + "'" + did_you_mean(point, points), "point");
   const std::optional<int> broker = values.number("broker");
   if (auto wrong = refuse_unknown_broker(controlled.cluster(), broker, "broker")) return *wrong;
   const std::uint64_t id =
@@ -92,7 +91,8 @@ ControlAnswer cancel_crash(ControlledCluster& controlled, const ControlValues& v
   const std::int64_t id = *values.integer("id");
   if (controlled.cluster().cancel_crash(static_cast<std::uint64_t>(id)))
     return answer(Json::object());
-  return refuse(404, "no crash " + std::to_string(id) + " waits: it has happened, or never was");
+  return refuse(404, "crash " + std::to_string(id) +
+                         " is not pending: it has already happened, or was never planned");
 }
 
 ControlAnswer list_cut_points(ControlledCluster&, const ControlValues&) {
@@ -115,7 +115,8 @@ ControlAnswer change_link(ControlledCluster& controlled, const ControlValues& va
   if (action == "cut") {
     cluster.cut(one, other, now);
   } else if (action == "slow") {
-    if (!values.has("latency_ms")) return refuse(400, "is missing: one way", "latency_ms");
+    if (!values.has("latency_ms"))
+      return refuse(400, "is missing: the action slow needs the one-way latency", "latency_ms");
     cluster.slow(one, other, *values.duration("latency_ms"));
   } else if (!cluster.heal(one, other, now)) {
     return conflict("the link between " + to_string(one) + " and " + to_string(other) +
@@ -133,7 +134,7 @@ ControlAnswer heal_links(ControlledCluster& controlled, const ControlValues&) {
 
 ControlAnswer elected(ErrorCode error) {
   if (error == ErrorCode::none) return answer(Json::object());
-  return conflict("the controller answers " + to_string(error));
+  return conflict("the controller refused with " + to_string(error));
 }
 
 ControlAnswer elect(ControlledCluster& controlled, const ControlValues& values) {
@@ -195,7 +196,7 @@ std::vector<ControlRoute> expiry_routes() {
 
 ControlField unsynced_field() {
   return {"unsynced",      FieldPlace::body,
-          FieldType::text, "What becomes of what was not synced; kept unless said",
+          FieldType::text, "What happens to unsynced data (default: kept)",
           false,           {"kept", "lost"}};
 }
 
@@ -205,8 +206,8 @@ std::vector<ControlRoute> broker_routes() {
   return {
       {"POST",
        "/v1/reset",
-       "End all faults: remove rules and planned crashes, deliver what is held, heal links, resume "
-       "and restart brokers",
+       "End all faults: remove rules and planned crashes, deliver held messages, heal links, "
+       "resume and restart brokers",
        {{"data", body, FieldType::boolean,
          "Also close all connections and delete all topics, records, groups, transactions and "
          "history, on disk too. The cluster is then as at its first start"}},
@@ -230,14 +231,14 @@ std::vector<ControlRoute> broker_routes() {
         {"action",
          body,
          FieldType::text,
-         "What to do",
+         "The action to perform",
          true,
          {"crash", "restart", "pause", "resume", "sync"}},
         unsynced_field()},
        change_broker},
       {"POST",
        "/v1/brokers/{broker}/truncate",
-       "Lose the end of one log of a broker that is down",
+       "Remove the end of one log of a crashed broker",
        {broker,
         {"topic", body, FieldType::text, "The topic's name", true},
         {"partition", body, FieldType::integer, "The partition's number", true},
@@ -245,22 +246,24 @@ std::vector<ControlRoute> broker_routes() {
        truncate},
       {"GET",
        "/v1/cut-points",
-       "The named moments at which a broker can be made to crash",
+       "List the cut points: the named moments at which a broker can be crashed",
        {},
        list_cut_points},
       {"POST",
        "/v1/crashes",
-       "Crash a broker when it comes to a cut point, once",
+       "Crash a broker once, when it reaches a cut point",
        {{"point", body, FieldType::text, "One of the cut points", true},
         {"broker", body, FieldType::integer, "Only this broker"},
         {"subject", body, FieldType::text,
-         "Only of this transactional id; of markers and offsets the partition, as orders-0"},
-        {"skip", body, FieldType::integer, "How many such moments pass before"},
+         "Only for this transactional id; at marker and offset points, this partition, such as "
+         "orders-0"},
+        {"skip", body, FieldType::integer,
+         "How many times the broker passes the point before it crashes"},
         unsynced_field()},
        plan_crash},
       {"DELETE",
        "/v1/crashes/{id}",
-       "Call off a crash that has not happened",
+       "Cancel a planned crash",
        {path_field("id", FieldType::integer, "The crash's id")},
        cancel_crash},
   };
@@ -275,32 +278,34 @@ std::vector<ControlRoute> link_routes() {
       {"kind",
        body,
        FieldType::text,
-       "clean unless said",
+       "The election type (default: clean)",
        false,
        {preferred_election, clean_election, unclean_election}},
-      {"broker", body, FieldType::integer, "The new leader; the first that may, unless said"}};
+      {"broker", body, FieldType::integer, "The new leader (default: the first eligible replica)"}};
   return {
       {"POST",
        "/v1/links",
-       "Cut, slow or heal a link, both ways",
+       "Cut, slow down or heal a link in both directions",
        {{"one", body, FieldType::text, party, true},
         {"other", body, FieldType::text, party, true},
-        {"action", body, FieldType::text, "What to do", true, {"cut", "slow", "heal"}},
-        {"latency_ms", body, FieldType::milliseconds, "Of slow: one way"}},
+        {"action", body, FieldType::text, "The action to perform", true, {"cut", "slow", "heal"}},
+        {"latency_ms", body, FieldType::milliseconds,
+         "For slow: the one-way latency in milliseconds"}},
        change_link},
       {"DELETE", "/v1/links", "Heal every link", {}, heal_links},
       {"POST", "/v1/partitions/{topic}/{partition}/elect", "Elect a leader", election, elect},
       {"POST",
        "/v1/coordinators",
        "Move the coordinator of a transactional id or group to another broker",
-       {{"type", body, FieldType::text, "Of what", true, {"transaction", "group"}},
+       {{"type", body, FieldType::text, "The type of coordinator", true, {"transaction", "group"}},
         {"key", body, FieldType::text, "The transactional id or group id", true},
-        {"broker", body, FieldType::integer, "The new one; the first that may, unless said"}},
+        {"broker", body, FieldType::integer,
+         "The new coordinator (default: the first eligible replica)"}},
        move_coordinator},
       {"POST",
        "/v1/clock",
-       "Let time pass, where the clock is manual",
-       {{"advance_ms", body, FieldType::milliseconds, "How much", true}},
+       "Advance the clock; needs --clock manual",
+       {{"advance_ms", body, FieldType::milliseconds, "The amount of time, in milliseconds", true}},
        advance},
   };
 }

@@ -318,7 +318,7 @@ TEST_CASE("a users file is read line by line, and its errors show nothing of it"
   CHECK(users == std::map<std::string, std::string>{{"alice", "a:b"}, {"bob", "x"}});
   const auto wrong = security::add_users(users, "carol:y\nhidden");
   REQUIRE_FALSE(wrong.ok());
-  CHECK(wrong.error().text == "line 2: a user is written name:password");
+  CHECK(wrong.error().text == "line 2: write a user as name:password");
 }
 
 }  // namespace

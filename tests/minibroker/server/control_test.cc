@@ -117,7 +117,7 @@ TEST_CASE("The control API crashes, restarts and pauses brokers as their state a
         200);
   CHECK(world.get("/v1/cluster").at("brokers").at(1).at("state") == "down");
   CHECK(world.error_of(world.ask("POST", "/v1/brokers/2", R"({"action": "pause"})")) ==
-        ": broker 2 is in no state to pause");
+        ": broker 2 is in the wrong state for pause");
   CHECK(world.ask("POST", "/v1/brokers/2", R"({"action": "restart"})").status == 200);
   CHECK(world.ask("POST", "/v1/brokers/9", R"({"action": "crash"})").status == 404);
 }
@@ -165,12 +165,12 @@ TEST_CASE("The control API says which value is wrong, and what would be right", 
     return world.error_of(answer);
   };
   CHECK(refused("/v1/faults", R"({"action": "drop", "topik": "a"})") ==
-        "topik: is not known here; did you mean topic");
+        "topik: is not a known field; did you mean topic");
   CHECK(refused("/v1/faults", R"({"api": "EndTxn"})") == "action: is missing");
   CHECK(refused("/v1/faults", R"({"action": "drop", "api": "EndTxm"})") ==
-        "api: no API is called 'EndTxm'; did you mean EndTxn");
+        "api: unknown API 'EndTxm'; did you mean EndTxn");
   CHECK(refused("/v1/faults", R"({"action": "hold"})") ==
-        "name: is missing: what is held is released by it");
+        "name: is missing: a hold rule needs a name, by which its messages are released");
   CHECK(refused("/v1/faults", R"({"action": "hold_reply", "name": "a", "delay_ms": 5})") ==
         "delay_ms: is for the action delay only");
   CHECK(refused("/v1/faults", R"({"action": "close", "error": "NOT_COORDINATOR"})") ==
@@ -181,7 +181,7 @@ TEST_CASE("The control API says which value is wrong, and what would be right", 
         "advance_ms: has to be at least 0, not -1");
   CHECK(refused("/v1/clock", "advance_ms=1") == "body: has to be a JSON object");
   CHECK(refused("/v1/crashes", R"({"point": "before_marker_s"})") ==
-        "point: no cut point is called 'before_marker_s'; did you mean before_markers");
+        "point: unknown cut point 'before_marker_s'; did you mean before_markers");
   CHECK(world.ask("GET", "/v1/fault").status == 404);
   CHECK(world.ask("PUT", "/v1/faults").status == 405);
 }
@@ -201,11 +201,11 @@ TEST_CASE("Nothing is planned for a broker that there is not", "[control]") {
     return world.error_of(world.ask("POST", path, body));
   };
   CHECK(refused("/v1/links", R"({"one": "clients", "other": "broker-0", "action": "cut"})") ==
-        "other: there is no broker 0; they are 1 to 3");
+        "other: there is no broker 0; the broker ids are 1 to 3");
   CHECK(refused("/v1/faults", R"({"action": "drop", "to_broker": 4})") ==
-        "to_broker: there is no broker 4; they are 1 to 3");
+        "to_broker: there is no broker 4; the broker ids are 1 to 3");
   CHECK(refused("/v1/crashes", R"({"point": "before_markers", "broker": 4})") ==
-        "broker: there is no broker 4; they are 1 to 3");
+        "broker: there is no broker 4; the broker ids are 1 to 3");
 }
 
 TEST_CASE("Nobody waits for a state that there is not", "[control]") {

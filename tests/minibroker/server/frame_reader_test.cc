@@ -116,7 +116,7 @@ TEST_CASE("The error of an impossible length names it and the limits", "[minibro
   FrameReader reader(1000);
   const Cut result = cut(reader, frame_of(1001, 0), 4);
   REQUIRE(result.error.has_value());
-  CHECK(result.error->text == "a frame of 1001 bytes; possible are 8 to 1000");
+  CHECK(result.error->text == "a frame of 1001 bytes; the size must be between 8 and 1000");
 }
 
 TEST_CASE("Frames before an impossible length still come out", "[minibroker][server]") {

@@ -58,7 +58,7 @@ TEST_CASE("an advertised port is for one listener, and leaves room for all broke
 
 TEST_CASE("an unknown protocol is refused with the nearest known one", "[server][listener]") {
   CHECK(problem("SASL_SLL://h:1") ==
-        "'SASL_SLL://h:1' is not a listener: the protocol can be PLAINTEXT, SSL, SASL_PLAINTEXT "
+        "'SASL_SLL://h:1' is not a listener: the protocol must be PLAINTEXT, SSL, SASL_PLAINTEXT "
         "or SASL_SSL; did you mean SASL_SSL");
 }
 

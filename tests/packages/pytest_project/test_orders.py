@@ -107,7 +107,7 @@ def test_a_reset_with_data_also_clears_the_disk(tmp_path):
 def test_mistakes_are_explained(fencepost):
     for message, mistake in {
         "did you mean EndTxn": lambda: fencepost.requests("EndTx"),
-        "not a regular expression": lambda: fencepost.fault("drop", client_id_pattern="*"),
+        "not a valid regular expression": lambda: fencepost.fault("drop", client_id_pattern="*"),
         "would never match": lambda: fencepost.fault("drop", "EndTxn", partition=0),
         "name of a listener": lambda: fencepost.fault("drop", listener="OTHER"),
         "no coordinator knows 'g'": lambda: fencepost.expire_members("g"),

@@ -48,7 +48,8 @@ TEST_CASE("the limit is exact: that much is unpacked, one byte more is refused",
       const Result<ByteVector> unpacked = decompress(codec, packed, limit);
       REQUIRE(!unpacked.ok());
       CHECK(unpacked.error().kind == ErrorKind::malformed);
-      CHECK(unpacked.error().text == "unpacks to more than " + std::to_string(limit) + " bytes");
+      CHECK(unpacked.error().text ==
+            "the data decompresses to more than " + std::to_string(limit) + " bytes");
     }
   }
 }
@@ -65,7 +66,7 @@ TEST_CASE("a frame that declares more than the limit is refused before it is rea
   packed.resize(packed.size() - 10);  // reading it would find that it is cut off
   const Result<ByteVector> unpacked = decompress(CompressionType::lz4, packed, 999);
   REQUIRE(!unpacked.ok());
-  CHECK(unpacked.error().text == "unpacks to more than 999 bytes");
+  CHECK(unpacked.error().text == "the data decompresses to more than 999 bytes");
 }
 
 TEST_CASE("data that is cut off anywhere is refused", "[protocol][compression]") {
@@ -201,7 +202,7 @@ TEST_CASE("lz4 blocks that depend on the ones before are refused, as Kafka does"
   CHECK(packed.size() < once.size());  // the second block is a copy of the first
   const Result<ByteVector> unpacked = decompress(CompressionType::lz4, packed, bytes.size());
   REQUIRE(!unpacked.ok());
-  CHECK(unpacked.error().text.find("depend on one another") != std::string::npos);
+  CHECK(unpacked.error().text.find("dependent blocks") != std::string::npos);
 }
 
 TEST_CASE("codecs have Kafka's numbers and names", "[protocol][compression]") {

@@ -152,7 +152,8 @@ TEST_CASE("a context says which part of it cannot be used, and shows nothing of 
   CHECK(problem(Context::Side::server, {}).find("needs a certificate") != std::string::npos);
   settings = world.server;
   settings.client_auth = ClientAuth::required;
-  CHECK(problem(Context::Side::server, settings).find("whom to trust") != std::string::npos);
+  CHECK(problem(Context::Side::server, settings).find("needs a CA certificate") !=
+        std::string::npos);
   CHECK(problem(Context::Side::client, {{}, {}, {}, "secret", ClientAuth::none}).find("trusted") !=
         std::string::npos);
 }

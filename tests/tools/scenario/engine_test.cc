@@ -231,7 +231,7 @@ TEST_CASE("A zombie written by hand breaks one_epoch_one_writer", "[tools][scena
                        "expect: {broken: one_epoch_one_writer}\n"))
             .ok);
   const Ran red = run(with_steps(steps, "always: one_epoch_one_writer\n"));
-  CHECK(contains(red, "producer 0/0 wrote for P and for Z"));
+  CHECK(contains(red, "producer 0/0 was used by P and also by Z"));
   CHECK_FALSE(red.ok);
 }
 
@@ -262,7 +262,9 @@ TEST_CASE("What was acknowledged, or read, and is gone breaks operations_are_lin
   const Ran overwritten = run(with_steps(write + "v1}\n" + lost + write + "v2}\n", head));
   CHECK(contains(overwritten, "P wrote to offset 0 of in-0 after P was told offset 0"));
   const Ran gone = run(with_steps(write + "v1, acks: 0}\n" + read + lost + read, head));
-  CHECK(contains(gone, "a read of in-0 has shown k=v1, and a later one does not show it there"));
+  CHECK(contains(gone,
+                 "a read of in-0 returned the record k=v1, but a later read does not return it at "
+                 "that offset"));
   for (const Ran& ran : {missed, overwritten, gone}) CHECK_FALSE(ran.ok);
 }
 
@@ -301,7 +303,7 @@ TEST_CASE("Messages are delayed, duplicated and slowed down as the file says",
   // Without a producer id nobody can tell that it is the same batch.
   const Ran twice =
       run(with_steps("  - duplicate: {api: Produce, actor: P}\n" + write + read + ", k=v]}\n"));
-  CHECK(contains(twice, "it will arrive twice"));
+  CHECK(contains(twice, "a matching request will arrive twice"));
   CHECK(twice.ok);
   CHECK(run(with_steps("  - duplicate: {api: Produce, actor: Q}\n" + write + read +
                        "]}\n  - Q.produce: {to: in-0, key: k, value: v}\n"))
@@ -415,7 +417,7 @@ TEST_CASE("A property that was to be shown broken and holds is red", "[tools][sc
 
 TEST_CASE("A background step that nobody awaits is red", "[tools][scenario]") {
   const Ran ran = run(with_steps("  - R.recover: state-0\n    as: recovery\n"));
-  CHECK(contains(ran, "nobody awaited 'recovery'"));
+  CHECK(contains(ran, "no step awaits 'recovery'"));
   CHECK_FALSE(ran.ok);
 }
 
@@ -444,7 +446,7 @@ TEST_CASE("What a real cluster cannot be made to do is refused by step", "[tools
 TEST_CASE("A broker in no state for a step ends the run with the reason", "[tools][scenario]") {
   const Ran ran = run(with_steps("  - restart: 1\n  - note: never\n"));
   CHECK_FALSE(ran.ok);
-  CHECK(contains(ran, "broker 1 is in no state to restart"));
+  CHECK(contains(ran, "broker 1 is in the wrong state for restart"));
 }
 
 TEST_CASE("A dropped request is one of unknown outcome, and did nothing", "[tools][scenario]") {
@@ -505,13 +507,13 @@ TEST_CASE("A partitioned client is served again when its link is healed", "[tool
 TEST_CASE("A fault that never happens is red", "[tools][scenario]") {
   const std::string write = "  - P.produce: {to: state-0, key: a, value: b}\n";
   const std::string rule = "  - drop: {api: WriteTxnMarkers}\n";
-  CHECK(contains(run(with_steps(rule + write)), "step 1: no request fits the rule"));
+  CHECK(contains(run(with_steps(rule + write)), "step 1: no request matched this fault rule"));
   const Ran held = run(with_steps("  - hold: {api: EndTxn, as: x}\n" + write + "  - release: x\n"));
   CHECK_FALSE(held.ok);
   CHECK(contains(held, "nothing is held as 'x'"));
   const Ran crash = run(with_steps("  - crash_at: {point: before_markers, of: typo}\n" + write));
   CHECK_FALSE(crash.ok);
-  CHECK(contains(crash, "step 1: the moment of the crash never came"));
+  CHECK(contains(crash, "step 1: the broker never reached the point named in crash_at"));
 }
 
 TEST_CASE("A static member of the consumer protocol shows its instance id", "[tools][scenario]") {

@@ -275,7 +275,7 @@ TEST_CASE("Samples beyond the bound find what the bound leaves out, and again wi
 TEST_CASE("What is left is told by what is done, once there is something to go by",
           "[tools][explore]") {
   CHECK(progress_text("4.4", 1, 3, {0.25, 100, 40}, 10) ==
-        "4.4: with up to 1 of 2 faults, 25.0%, 100 states, 30s left if all branches are alike");
+        "4.4: with up to 1 of 2 faults, 25.0%, 100 states, about 30s left");
   CHECK(progress_text("", 0, 3, {0.01, 7, 0}, 10) == "with up to 0 of 2 faults, 1.0%, 7 states");
 }
 

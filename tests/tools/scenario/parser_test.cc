@@ -142,14 +142,15 @@ TEST_CASE("An unknown verb names the nearest one", "[tools][scenario]") {
 TEST_CASE("Steps that befall the cluster are checked before anything runs", "[tools][scenario]") {
   CHECK(contains(mistakes_in_steps("  - crash_at: after_prepare_comit\n"),
                  "did you mean after_prepare_commit"));
-  CHECK(contains(mistakes_in_steps("  - crash: 2\n"), "there is no broker 2; they are 1 to 1"));
+  CHECK(contains(mistakes_in_steps("  - crash: 2\n"),
+                 "there is no broker 2; the broker ids are 1 to 1"));
   CHECK(contains(mistakes_in_steps("  - drop: {api: EndTxm}\n"), "did you mean EndTxn"));
   CHECK(contains(mistakes_in_steps("  - answer_with: {api: EndTxn, error: NOT_CORDINATOR}\n"),
                  "did you mean NOT_COORDINATOR"));
   CHECK(contains(mistakes_in_steps("  - answer_with: {api: CreateAcls, error: NOT_CONTROLLER}\n"),
-                 "has no place for one error"));
+                 "has no single error code"));
   CHECK(contains(mistakes_in_steps("  - partition: {between: broker-1}\n"), "'partition' needs"));
-  CHECK(contains(mistakes_in_steps("  - heal: {between: broker-1}\n"), "a link has two sides"));
+  CHECK(contains(mistakes_in_steps("  - heal: {between: broker-1}\n"), "a link needs two sides"));
   CHECK(contains(mistakes_in_steps("  - P.crash: 1\n"), "'crash' takes"));
 }
 
@@ -378,9 +379,9 @@ TEST_CASE("What a step cannot heed is reported", "[tools][scenario]") {
   CHECK(contains(mistakes_in_steps(crash + "as: x\n"), "'as' stands beside"));
   CHECK(contains(mistakes_in_steps("  - clock.advance: 1s\n    retry: false\n"),
                  "'retry' stands beside"));
-  CHECK(contains(mistakes_in_steps("  - drop: {api: Produce, count: 0}\n"), "'count' has to be"));
+  CHECK(contains(mistakes_in_steps("  - drop: {api: Produce, count: 0}\n"), "'count' must be"));
   CHECK(contains(mistakes_in_steps("  - crash_at: {point: before_markers, skip: -1}\n"),
-                 "'skip' cannot be below 0"));
+                 "'skip' must not be negative"));
 }
 
 TEST_CASE("A file without variants is not told to name one", "[tools][scenario]") {

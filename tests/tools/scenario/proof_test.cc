@@ -104,7 +104,8 @@ TEST_CASE("A requirement does not hold by being skipped", "[tools][proof]") {
 )";
   CHECK(contains(why_broken("", steps + "  - Q.init_producer_id: t\n"), "never runs"));
   CHECK(contains(why_broken("explore: {lost_replies: 1}\n", steps), "had to abort"));
-  CHECK(contains(searched("explore: {steps: 2}\n", steps).failure, "schedules end before it"));
+  CHECK(
+      contains(searched("explore: {steps: 2}\n", steps).failure, "every schedule ends before it"));
 }
 
 TEST_CASE("The fenced relay holds; the unfenced and the aborting one break", "[tools][proof]") {

@@ -60,6 +60,30 @@ struct SteppedRun {
 
 }  // namespace
 
+TEST_CASE("Reworded messages leave the digest of a run as it was released", "[report]") {
+  const Ran ran = run(parsed(R"(title: t
+topics: {a: {}}
+steps:
+  - P.init_producer_id: t
+  - P.produce: {to: a-0, key: k, value: v}
+    lose_reply: true
+    expect: UNKNOWN_OUTCOME
+  - drop: {api: EndTxn}
+  - P.end_txn: commit
+    retry: false
+    expect: UNKNOWN_OUTCOME
+  - R.recover: a-0
+    as: recovery
+  - duplicate: {api: Heartbeat}
+  - crash_at: after_prepare_abort
+finally: [everything_is_decided]
+)"));
+  CHECK(appear_in_order(ran.text, {"the response was lost, and the connection closed",
+                                   "a matching request will be lost", "no step awaits 'recovery'",
+                                   "is stuck at 0", "RED  after 30.027s of simulated time"}));
+  CHECK(ran.digest == 0xa2314a84257794e8U);
+}
+
 TEST_CASE("A commit shows its decision, each marker, the offsets and its completion", "[report]") {
   const Shown shown = shown_folded(from_file("scenarios/01-visibility.yaml"));
   CHECK(appear_in_order(
@@ -91,7 +115,7 @@ TEST_CASE("Quiet mode names the variant, line and cause of each failure", "[repo
   CHECK(appear_in_order(
       run(scenario, {}, ReportMode::quiet).text,
       {"RED", "variant x, line 6, step 1: expected {offset: 7}, actual {offset: 0}",
-       "variant y, line 7, step 2: broker 1", "variant z, line 8, nobody awaited"}));
+       "variant y, line 7, step 2: broker 1", "variant z, line 8, no step awaits"}));
 }
 
 TEST_CASE("A skipped variant is not counted as green", "[report]") {

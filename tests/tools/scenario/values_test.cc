@@ -19,7 +19,7 @@ TEST_CASE("A duration is a number with its unit", "[tools][scenario]") {
     INFO(text);
     CHECK_FALSE(parse_duration(text).ok());
   }
-  CHECK(parse_duration("1000000d").error().text == "'1000000d' is longer than a run can last");
+  CHECK(parse_duration("1000000d").error().text == "'1000000d' is too long a duration");
 }
 
 TEST_CASE("The last dash of a partition separates topic and index", "[tools][scenario]") {

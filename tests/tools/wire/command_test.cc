@@ -94,7 +94,7 @@ TEST_CASE("what is wrong with the bytes is said in one line, and the exit code i
   };
   const Case cases[] = {
       {decode + "'04 7g'", "bad hex: 'g' at character 5 is not a hex digit"},
-      {decode + "047", "bad hex: the digit at character 3 has no second one"},
+      {decode + "047", "bad hex: the digit at character 3 is unpaired; each byte needs two digits"},
       {decode + "04782d300000", "needs 8 bytes, 2 are left, field producerId, at byte 4"},
       {decode + std::string(end_txn_hex) + "00", "1 bytes left over, at byte 16"},
       {"decode --api EndTx --version 5 --request 00", "unknown api 'EndTx'; did you mean EndTxn"},
@@ -102,14 +102,15 @@ TEST_CASE("what is wrong with the bytes is said in one line, and the exit code i
       {"decode --api EndTxn --version 9 --request 00", "EndTxnRequest has versions 0 to 5, not 9"},
       {"decode --api EndTxn --version five --request 00",
        "EndTxnRequest has versions 0 to 5, not five"},
-      {"decode --api EndTxn --request 00", "give the version: EndTxnRequest has 0 to 5"},
+      {"decode --api EndTxn --request 00", "give the version: EndTxnRequest has versions 0 to 5"},
       {"decode --version 5 --request 00", "name the message with --api"},
       {"decode --frame 03e70000", "unknown api key 999, field requestApiKey, at byte 0"},
       {"decode --frame 00000007 --response",
-       "the header of a response does not say what it answers: give --api and --version"},
-      {"decode --batch 00", "a batch that is cut off after 1 bytes, field baseOffset, at byte 1"},
+       "a response header does not name its API; give --api and --version"},
+      {"decode --batch 00", "the batch is truncated after 1 bytes, field baseOffset, at byte 1"},
       {"decode --record __consumer_offsets --value 00", "--record needs the --key of the record"},
-      {"decode --record orders --key 00", "--record is __transaction_state or __consumer_offsets"},
+      {"decode --record orders --key 00",
+       "--record must be __transaction_state or __consumer_offsets"},
       {"decode --file " + shell.path("none.log"),
        shell.path("none.log") + ": No such file or directory"},
   };

@@ -78,7 +78,7 @@ Printed print_batches(Printer::Options options, std::string_view hex) {
 std::string golden_batch(std::string_view name) {
   for (const golden::Row& row : golden::rows("record-batches.tsv.gz"))
     if (row[0] == name) return row[1];
-  FAIL("no batch " << name);
+  FAIL("the input holds no record batch " << name);
   return "";
 }
 
@@ -167,9 +167,9 @@ TEST_CASE("a frame that cannot be read is refused at its byte", "[tools][wire]")
         "EndTxn has versions 0 to 5, not 9, field requestApiVersion, at byte 2");
   const std::string with_size = "0000001d" + std::string(end_txn_frame);
   CHECK(print_frames(as_json, with_size + with_size.substr(0, 20)).error() ==
-        "a frame that is cut off, field size, at byte 33");
+        "the frame is truncated, field size, at byte 33");
   CHECK(print_frames(as_json, with_size.substr(0, 40)).error() ==
-        "a frame that is cut off, field size, at byte 0");
+        "the frame is truncated, field size, at byte 0");
   // The offset counts from the first byte of the frame.
   CHECK(print_frames(as_json, std::string(end_txn_frame).substr(0, 40)).error() ==
         "needs 8 bytes, 3 are left, field producerId, at byte 17");
@@ -256,13 +256,13 @@ TEST_CASE("a CRC that does not match is reported behind the batch", "[tools][wir
   hex[2 * 20] = hex[2 * 20] == '0' ? '1' : '0';
   const Printed printed = print_batches(as_json, hex);
   CHECK(Json::parse(printed.text)["recordCount"] == 1);
-  CHECK(printed.error() == "a CRC that does not match the content, field crc, at byte 17");
+  CHECK(printed.error() == "the CRC does not match the content, field crc, at byte 17");
 }
 
 TEST_CASE("batches that cannot be read are refused at their byte", "[tools][wire]") {
   const std::string good = golden_batch("one-record");
-  CHECK(print_batches(as_json, "").error() == "no batch, at byte 0");
-  CHECK(print_batches(as_json, good + "00").error().find("cut off after 1 bytes") !=
+  CHECK(print_batches(as_json, "").error() == "the input holds no record batch, at byte 0");
+  CHECK(print_batches(as_json, good + "00").error().find("truncated after 1 bytes") !=
         std::string::npos);
   CHECK(print_batches(as_json, good + "00")
             .error()
@@ -473,8 +473,8 @@ TEST_CASE("positions count from the start of a segment, up to its unused end", "
         batch.size() - 1);
   CHECK(Json::parse(read(as_json, batch + zeros).lines().at(1)) ==
         Json{{"position", batch.size() / 2}, {"unusedBytes", 1000}});
-  CHECK(read(as_json, batch + zeros + batch).error().starts_with("a batch length of 0"));
-  CHECK(read(as_json, batch + "0000").error().starts_with("a batch that is cut off"));
+  CHECK(read(as_json, batch + zeros + batch).error().starts_with("an invalid batch length of 0"));
+  CHECK(read(as_json, batch + "0000").error().starts_with("the batch is truncated"));
 }
 
 TEST_CASE("control characters from a file do not reach the terminal", "[tools][wire]") {

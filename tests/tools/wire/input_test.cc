@@ -46,7 +46,8 @@ TEST_CASE("bad hex is refused with the character and its place", "[tools][wire]"
   CHECK(hex_of("04 7g") == "refused: bad hex: 'g' at character 5 is not a hex digit");
   CHECK(hex_of("0x04 0y") == "refused: bad hex: 'y' at character 7 is not a hex digit");
   CHECK(hex_of("040x78") == "refused: bad hex: 'x' at character 4 is not a hex digit");
-  CHECK(hex_of("04 7") == "refused: bad hex: the digit at character 4 has no second one");
+  CHECK(hex_of("04 7") ==
+        "refused: bad hex: the digit at character 4 is unpaired; each byte needs two digits");
   CHECK(hex_of("04\x01", Encoding::hex) ==
         "refused: bad hex: byte 01 at character 3 is not a hex digit");
 }

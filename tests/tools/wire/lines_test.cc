@@ -38,11 +38,12 @@ TEST_CASE("a line that cannot be done says why", "[tools][wire]") {
   CHECK(decode_line("EndTxn\t9\trequest\t00") ==
         R"({"error":"EndTxnRequest has versions 0 to 5, not 9"})");
   CHECK(decode_line("EndTxn\t5\trequest\t0478") ==
-        R"({"error":"a length of 3, 1 bytes are left, field transactionalId, at byte 1",)"
+        R"({"error":"an invalid length of 3, 1 bytes are left, field transactionalId, at byte 1",)"
         R"("field":"transactionalId","offset":1})");
   CHECK(decode_line("EndTxn\t5\trequest\t04g8").find("'g' at character 3") != std::string::npos);
   CHECK(decode_line("EndTxn\t5\tanswer\t00").starts_with(R"({"error":)"));
-  CHECK(decode_line("EndTxn 5 request 00").starts_with(R"({"error":"a line has four columns)"));
+  CHECK(
+      decode_line("EndTxn 5 request 00").starts_with(R"({"error":"a line must have four columns)"));
   CHECK(encode_line("EndTxn\t5\trequest\t{").starts_with(R"({"error":"not JSON)"));
 }
 

@@ -221,24 +221,23 @@ std::vector<std::string> schedule_lines(const Program& program, const Execution&
              std::string(taken.step->verb->name) + "  " + flow(taken.step->written);
       if (taken.step->written.is_null()) line.resize(line.size() - 6);
     }
-    if (choice.kind == ChoiceKind::release) line = "what was held as " + taken.hold + " arrives";
+    if (choice.kind == ChoiceKind::release) line = "the message held as " + taken.hold + " arrives";
     if (choice.kind == ChoiceKind::restart)
       line = "broker " + std::to_string(choice.index) + " restarts";
     if (choice.kind == ChoiceKind::clock) line = duration_text(taken.passed) + " pass";
     if (choice.kind == ChoiceKind::hold) line += "  held as " + taken.hold;
     if (choice.kind == ChoiceKind::hold_markers) line += "  its markers held as " + taken.hold;
-    if (choice.kind == ChoiceKind::lose_reply) line += "  its answer is lost";
+    if (choice.kind == ChoiceKind::lose_reply) line += "  its response is lost";
     if (choice.kind == ChoiceKind::crash)
       line += "  broker " + std::to_string(choice.broker_id) + " crashes at " + choice.point;
     if (choice.kind == ChoiceKind::crash_now)
       line = "broker " + std::to_string(choice.broker_id) + " crashes";
-    if (choice.unsynced == minibroker::sim::Unsynced::lost)
-      line += ", and what it had not synced is lost";
+    if (choice.unsynced == minibroker::sim::Unsynced::lost) line += ", and loses its unsynced data";
     if (taken.answer && taken.answer->outcome != "NONE") line += "  -> " + taken.answer->outcome;
     lines.push_back(std::move(line));
   }
   if (execution.is_finished())
-    lines.push_back("brokers return, links heal, and " +
+    lines.push_back("brokers restart, links heal, and " +
                     duration_text(Execution::time_to_decide(program.scenario())) + " pass");
   return lines;
 }

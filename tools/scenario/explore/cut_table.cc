@@ -207,7 +207,8 @@ std::vector<Mistake> table_refusals(const Scenario& scenario) {
     const bool is_request = last != nullptr && last->verb->kind == VerbKind::wire;
     if (!is_request)
       mistakes.push_back({last == nullptr ? variant.place : last->place,
-                          "--table cuts the last step of a scenario, which has to be a request"});
+                          "--table crashes the broker during the last step, so that step must be a "
+                          "single request"});
   }
   return mistakes;
 }

@@ -74,7 +74,8 @@ class Explorer {
       result_.unmet.push_back({step_label(step), schedules});
       if (step.expect && step.expect->is_required && !all.found)
         result_.failure = step_label(step) +
-                          " has a require, but schedules end before it; raise explore: {steps}";
+                          " has a require, but every schedule ends before it; raise the bound in "
+                          "explore: {steps}";
     }
   }
 

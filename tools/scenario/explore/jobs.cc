@@ -28,7 +28,7 @@ RoundResult search_alone(const Ground& ground, const Search::GoOn& go_on,
 // Each searches everything, but for what another has finished; all end when one finds something.
 RoundResult search_together(const Ground& ground, int jobs, const Search::GoOn& go_on) {
   const std::unique_ptr<SharedStates> states = SharedStates::make();
-  if (!states) return {{}, "there is no memory that processes could share"};
+  if (!states) return {{}, "cannot allocate shared memory for --jobs; try --jobs 1"};
   return share_out(jobs, {}, [&](int job) {
     Search search(ground.program, ground.limits, ground.cluster, ground.start,
                   [job, &go_on](SearchProgress progress) {

@@ -130,7 +130,7 @@ std::vector<Mistake> explore_refusals(const Scenario& scenario) {
   if (scenario.always.empty() && scenario.finally.empty() && !has_requirement)
     mistakes.insert(
         mistakes.begin(),
-        {{1, 1}, "there is no property to check; write always: [...], or require beside a step"});
+        {{1, 1}, "there is no property to check; write always: [...], or add require to a step"});
   return mistakes;
 }
 
@@ -153,9 +153,8 @@ std::vector<Mistake> step_refusals(const Scenario& scenario) {
                           "explore holds and releases requests itself; write "
                           "explore: {held: 1} instead"});
     if (step.as || verb == "await")
-      mistakes.push_back({step.place,
-                          "explore does one step after another; leave out 'as' and "
-                          "'await'"});
+      mistakes.push_back(
+          {step.place, "explore chooses the order of steps itself; leave out 'as' and 'await'"});
   }
   return mistakes;
 }

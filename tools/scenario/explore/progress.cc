@@ -11,8 +11,7 @@ std::string progress_text(const std::string& variant, int round, int rounds,
   text += fmt::format("with up to {} of {} faults, {:.1f}%, {} states", round, rounds - 1,
                       progress.done * 100, progress.states);
   if (progress.done > share_to_go_by)
-    text += fmt::format(", {:.0f}s left if all branches are alike",
-                        seconds * (1 - progress.done) / progress.done);
+    text += fmt::format(", about {:.0f}s left", seconds * (1 - progress.done) / progress.done);
   return text;
 }
 

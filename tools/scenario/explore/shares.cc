@@ -91,9 +91,9 @@ RoundResult share_out(int jobs, Share first, const std::function<Share(int job)>
     });
   for (tools::ChildProcess& process : processes)
     if (process.start_error() != 0)
-      result.failure = "not enough processes could be started";
+      result.failure = "cannot start enough processes; lower --jobs";
     else if (!collect(process, result.all))
-      result.failure = "a process of the search ended early";
+      result.failure = "a search process exited early";
   return result;
 }
 

@@ -152,7 +152,7 @@ std::optional<std::string> unsupported_step(const scenario::Scenario& scenario,
     if (step.arguments.integer("skip").value_or(0) > 0)
       return line + "only the simulation can count cut points";
     if (are_syncs_unknown && step.arguments.text("unsynced") == "lost")
-      return line + "only the simulation knows what these flush settings have synced";
+      return line + "only the simulation knows which data these flush settings have synced";
     if (distribution.needs_zookeeper() && step.arguments.has("between") &&
         mentions(step, variant.name, "controller"))
       return line + "Kafka " + distribution.version + " has no separate controller to cut off";

@@ -104,7 +104,7 @@ class AllOrNothing : public PropertyOf<AllOrNothing> {
           "offset " + std::to_string(write.base_offset) + " of " + to_string(write.partition);
       if (first && *first != *end) {
         broken_ = place + " is " + word_for(*end) + "; the transaction is " + word_for(*first) +
-                  ", by " + by;
+                  ", according to " + by;
         return;
       }
       first = end;

@@ -22,7 +22,7 @@ class BatchesAreInSequence : public PropertyOf<BatchesAreInSequence> {
           broken_ = "offset " + std::to_string(batch.base_offset) + " of " + partition.topic + "-" +
                     std::to_string(partition.index) + " has sequence " +
                     std::to_string(batch.base_sequence) + ", and " + std::to_string(at->second) +
-                    " was to come";
+                    " was the next valid one";
         at->second = batch.base_sequence + batch.last_offset - batch.base_offset + 1;
       }
     }

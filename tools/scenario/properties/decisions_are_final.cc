@@ -50,7 +50,7 @@ class DecisionsAreFinal : public PropertyOf<DecisionsAreFinal> {
                           now->producer_epoch == before.producer_epoch;
     if (is_there && now->state == before.state) return;
     broken_ = "offset " + std::to_string(before.base_offset) + " of " + to_string(partition) +
-              " was " + word_for(before.state) + ", and is " + (is_there ? "not any more" : "lost");
+              " was " + word_for(before.state) + ", and is " + (is_there ? "no longer so" : "lost");
   }
 
   std::map<TopicPartition, Log> logs_;

@@ -18,8 +18,8 @@ class EverythingIsDecided : public PropertyOf<EverythingIsDecided> {
       if (it.leader_id < 0)
         broken_ = name + " has no leader";
       else if (it.last_stable_offset != it.log_end_offset)
-        broken_ = "the last stable offset of " + name + " stands at " +
-                  std::to_string(it.last_stable_offset) + ", its log ends at " +
+        broken_ = "the last stable offset of " + name + " is stuck at " +
+                  std::to_string(it.last_stable_offset) + ", but its log ends at " +
                   std::to_string(it.log_end_offset);
     }
     for (const minibroker::GroupState& group : facts.cluster.groups())

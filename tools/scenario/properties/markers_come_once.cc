@@ -23,8 +23,8 @@ class MarkersComeOnce : public PropertyOf<MarkersComeOnce> {
             before->second.producer_epoch == batch.producer_epoch)
           broken_ = "the marker at offset " + std::to_string(batch.base_offset) + " of " +
                     partition.topic + "-" + std::to_string(partition.index) +
-                    " ends what the one at " + std::to_string(before->second.base_offset) +
-                    " has ended";
+                    " ends a transaction that the marker at offset " +
+                    std::to_string(before->second.base_offset) + " has ended";
         last[batch.producer_id] = batch;
       }
     }

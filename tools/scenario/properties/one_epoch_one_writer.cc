@@ -14,8 +14,8 @@ class OneEpochOneWriter : public PropertyOf<OneEpochOneWriter> {
           writers_.emplace(std::pair(write.producer_id, write.producer_epoch), write.actor);
       if (broken_ || at->second == write.actor) continue;
       broken_ = "producer " + std::to_string(write.producer_id) + "/" +
-                std::to_string(write.producer_epoch) + " wrote for " + at->second + " and for " +
-                write.actor;
+                std::to_string(write.producer_epoch) + " was used by " + at->second +
+                " and also by " + write.actor;
     }
   }
 

@@ -86,8 +86,8 @@ class OperationsAreLinearizable : public PropertyOf<OperationsAreLinearizable> {
     std::vector<KeyValue>& last = shown_[{read.partition, read.is_committed}];
     const auto end = std::ranges::mismatch(last, read.records).in1;
     if (end != last.end())
-      broken_ = "a read of " + to_string(read.partition) + " has shown " + text_of(*end) +
-                ", and a later one does not show it there";
+      broken_ = "a read of " + to_string(read.partition) + " returned the record " + text_of(*end) +
+                ", but a later read does not return it at that offset";
     last = read.records;
   }
 

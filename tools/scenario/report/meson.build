@@ -1,6 +1,7 @@
 scenario_sources += files(
   'answer_text.cc',
   'cluster_watch.cc',
+  'digest_text.cc',
   'request_text.cc',
   'report.cc',
   'state_lines.cc',

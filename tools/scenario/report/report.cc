@@ -8,6 +8,7 @@
 #include "minibroker/server/control/state_json.h"
 #include "protocol/base/terminal_text.h"
 #include "protocol/base/text.h"
+#include "tools/scenario/report/digest_text.h"
 #include "tools/scenario/report/step_json.h"
 #include "tools/scenario/report/step_text.h"
 
@@ -60,6 +61,12 @@ Report::Report(ReportMode mode, bool has_colours, Write write, Write record)
 
 void Report::line(Style style, const std::string& text) {
   digest_.add(text);
+  digest_.add("\n");
+  show(style, text);
+}
+
+void Report::message(Style style, const std::string& text) {
+  digest_.add(digest_text(text));
   digest_.add("\n");
   show(style, text);
 }
@@ -157,10 +164,10 @@ void Report::exchange_lines(const StepReport& step) {
 void Report::outcome_lines(const StepReport& step) {
   if (step.answer) {
     const bool is_expected = step.expected != nullptr && !step.mismatch;
-    line(Style::plain,
-         labelled("result", result_text(*step.answer) + (is_expected ? "  (as expected)" : "")));
+    message(Style::plain,
+            labelled("result", result_text(*step.answer) + (is_expected ? "  (as expected)" : "")));
   }
-  if (!step.remark.empty()) line(Style::plain, std::string(indent) + step.remark);
+  if (!step.remark.empty()) message(Style::plain, std::string(indent) + step.remark);
   if (const std::string harm = harm_text(step, variant_); !harm.empty()) {
     has_harm_ = true;
     line(Style::bad, labelled("HARM", harm));
@@ -169,7 +176,7 @@ void Report::outcome_lines(const StepReport& step) {
   show(Style::bad,
        fmt::format("{}NOT AS EXPECTED  at {}:{}", indent, file_, step.step->place.line));
   line(Style::bad, labelled("expected", step.mismatch->expected));
-  line(Style::bad, labelled("actual", step.mismatch->actual));
+  message(Style::bad, labelled("actual", step.mismatch->actual));
   show_replay();
 }
 
@@ -227,7 +234,7 @@ void Report::property(const PropertyReport& property) {
   std::string text = "holds";
   if (!property.is_checked) text = "not checked: it needs the simulated cluster";
   if (property.broken) text = "broken: " + *property.broken;
-  if (property.was_expected_broken && property.ok()) text += " (as this scenario is there to show)";
+  if (property.was_expected_broken && property.ok()) text += " (as the scenario expects)";
   if (property.was_expected_broken && !property.ok()) text += ", but was expected to be broken";
   if (!property.ok())
     fail_variant("property " + property.name + ": " + text, property_lines_[property.name]);
@@ -235,8 +242,8 @@ void Report::property(const PropertyReport& property) {
   has_harm_ |= is_broken;
   if (!property.is_checked) ++scenario_unchecked_;
   const Style held = property.is_checked ? Style::good : Style::plain;
-  line(property.ok() && !is_broken ? held : Style::bad,
-       fmt::format("     property  {}: {}", property.name, text));
+  message(property.ok() && !is_broken ? held : Style::bad,
+          fmt::format("     property  {}: {}", property.name, text));
   if (!property.ok()) show_replay();
   if (has_objects())
     object({{"file", file_},
@@ -249,7 +256,7 @@ void Report::property(const PropertyReport& property) {
 
 void Report::failure(const std::string& text, int line_number) {
   fail_variant(text, line_number);
-  line(Style::bad, fmt::format("     FAILED    {}", text));
+  message(Style::bad, fmt::format("     FAILED    {}", text));
   show_replay();
   if (has_objects())
     object({{"file", file_}, {"variant", variant_}, {"failure", text}, {"ok", false}});
@@ -275,21 +282,22 @@ void Report::end(std::uint64_t cluster_digest, Duration virtual_time) {
   ++variants_;
   const std::optional<std::string> skip_reason = std::exchange(skip_reason_, {});
   const std::string variant = variant_.empty() ? "" : "variant " + variant_ + ", ";
-  const std::string time = "after " + seconds(virtual_time) + " of its time";
+  const std::string time = "after " + seconds(virtual_time) +
+                           (cluster_digest == 0 ? " of real time" : " of simulated time");
   if (failure_) {
     ++failed_variants_;
     const std::string place = failure_->line > 0 ? fmt::format("line {}, ", failure_->line) : "";
     failures_.push_back(variant + place + failure_->cause);
-    line(Style::bad, "     RED  " + time);
+    message(Style::bad, "     RED  " + time);
   } else if (skip_reason) {
     ++skipped_variants_;
     skips_.push_back(variant + "skipped: " + *skip_reason);
-    line(Style::plain, "     skipped  " + *skip_reason);
+    message(Style::plain, "     skipped  " + *skip_reason);
   } else if (has_harm_) {
     ++harmful_variants_;
-    line(Style::bad, "     HARM, as the scenario expects, " + time);
+    message(Style::bad, "     HARM, as the scenario expects, " + time);
   } else {
-    line(Style::good, "     green  " + time);
+    message(Style::good, "     green  " + time);
   }
   line(Style::plain, "");
 }

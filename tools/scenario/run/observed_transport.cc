@@ -59,7 +59,7 @@ class ObservedTransport::ObservedChannel : public Channel {
     if (!frame) co_return frame;
     if (!note_answer(*frame)) {
       channel_->close();
-      co_return Error{ErrorKind::closed, "the answer was lost, and the connection with it"};
+      co_return Error{ErrorKind::closed, "the response was lost, and the connection closed"};
     }
     co_return frame;
   }

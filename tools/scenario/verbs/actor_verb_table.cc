@@ -33,7 +33,8 @@ constexpr auto member_id =
 constexpr auto generation =
     ArgumentSpec{"generation", int32, "the generation to send"}.by_default("remembered");
 constexpr auto instance_id =
-    ArgumentSpec{"group_instance_id", nullable_text, "of a static member"}.by_default("remembered");
+    ArgumentSpec{"group_instance_id", nullable_text, "the group.instance.id of a static member"}
+        .by_default("remembered");
 constexpr auto session_timeout =
     ArgumentSpec{"session_timeout", duration, "the group session timeout"}.by_default("45s");
 constexpr auto rebalance_timeout =
@@ -42,19 +43,25 @@ constexpr auto rebalance_timeout =
 constexpr auto assignor =
     ArgumentSpec{"assignor", choice, "the partition assignor", false, "range|cooperative_sticky"}
         .by_default("range");
-constexpr ArgumentSpec owned{"owned", partitions,
-                             "what it says that it owns, for cooperative_sticky"};
+constexpr ArgumentSpec owned{
+    "owned", partitions, "the partitions that the member claims to own, for cooperative_sticky"};
 constexpr auto isolation =
-    ArgumentSpec{"isolation", choice, "what is visible", false, isolation_levels}.by_default(
+    ArgumentSpec{"isolation", choice, "the isolation level", false, isolation_levels}.by_default(
         "read_uncommitted");
 constexpr auto acks = ArgumentSpec{"acks", int16, "-1, 0 or 1"}.by_default("-1");
 
 constexpr std::array init_producer_id_arguments{
-    ArgumentSpec{"transactional_id", nullable_text, "null: idempotent only", true},
-    ArgumentSpec{"transaction_timeout", duration, "after which the coordinator aborts"}.by_default(
-        "60s"),
-    ArgumentSpec{"producer_id", int64, "to keep (KIP-360)"}.by_default("-1"),
-    ArgumentSpec{"producer_epoch", int16, "to keep (KIP-360)"}.by_default("-1"),
+    ArgumentSpec{"transactional_id", nullable_text,
+                 "the transactional.id; null for a producer that is only idempotent", true},
+    ArgumentSpec{"transaction_timeout", duration,
+                 "the time after which the coordinator aborts a transaction"}
+        .by_default("60s"),
+    ArgumentSpec{"producer_id", int64,
+                 "the current value, to bump the epoch of an existing producer (KIP-360)"}
+        .by_default("-1"),
+    ArgumentSpec{"producer_epoch", int16,
+                 "the current value, to bump the epoch of an existing producer (KIP-360)"}
+        .by_default("-1"),
     ArgumentSpec{"enable_2pc", boolean, "transactions never time out (KIP-939)"}.by_default(
         "false"),
     ArgumentSpec{"keep_prepared_txn", boolean, "do not abort the open transaction (KIP-939)"}
@@ -62,16 +69,16 @@ constexpr std::array init_producer_id_arguments{
     timeout,
     version};
 constexpr std::array add_partitions_to_txn_arguments{
-    ArgumentSpec{"partitions", partitions, "what to add", true},
+    ArgumentSpec{"partitions", partitions, "the partitions to add", true},
     transactional_id,
     producer_id,
     producer_epoch,
     timeout,
     version};
 constexpr std::array produce_arguments{
-    ArgumentSpec{"to", partition, "where to", true},
-    ArgumentSpec{"key", nullable_text, "of a single record"}.by_default("null"),
-    ArgumentSpec{"value", nullable_text, "of a single record; null is a tombstone"},
+    ArgumentSpec{"to", partition, "the destination", true},
+    ArgumentSpec{"key", nullable_text, "the key of a single record"}.by_default("null"),
+    ArgumentSpec{"value", nullable_text, "the value of a single record; null is a tombstone"},
     ArgumentSpec{
         "records", records,
         "several records in one batch, instead of key and value; a key without = is a tombstone"},
@@ -80,8 +87,9 @@ constexpr std::array produce_arguments{
         .by_default("true"),
     ArgumentSpec{"transactional", boolean, "sets the transactional flag of the batch"}.by_default(
         "whether the actor has a transactional id"),
-    ArgumentSpec{"base_sequence", int32, "of the first record"}.by_default("the next one"),
-    ArgumentSpec{"age", duration, "how old its records say that they are"}.by_default("0s"),
+    ArgumentSpec{"base_sequence", int32, "the number of the batch's first record"}.by_default(
+        "the next one"),
+    ArgumentSpec{"age", duration, "how far the record timestamps lie in the past"}.by_default("0s"),
     acks,
     transactional_id,
     producer_id,
@@ -91,7 +99,8 @@ constexpr std::array produce_arguments{
 constexpr std::array add_offsets_to_txn_arguments{group,          transactional_id, producer_id,
                                                   producer_epoch, timeout,          version};
 constexpr std::array txn_offset_commit_arguments{
-    ArgumentSpec{"offsets", offsets, "{in-0: 10}: the next offset to read", true},
+    ArgumentSpec{"offsets", offsets,
+                 "the next offset to read in each partition, such as {in-0: 10}", true},
     group,
     generation,
     member_id,
@@ -99,39 +108,43 @@ constexpr std::array txn_offset_commit_arguments{
     ArgumentSpec{"add_offsets", boolean,
                  "false: do not send AddOffsetsToTxn first where the version needs it"}
         .by_default("true"),
-    ArgumentSpec{"fence", boolean, "true: our client refuses an unknown generation"}.by_default(
-        "the variant's fence"),
+    ArgumentSpec{"fence", boolean,
+                 "true: the client sends nothing if it does not know its generation"}
+        .by_default("the variant's fence"),
     transactional_id,
     producer_id,
     producer_epoch,
     timeout,
     version};
-constexpr std::array end_txn_arguments{ArgumentSpec{"result", choice, "how it ends", true, results},
-                                       transactional_id,
-                                       producer_id,
-                                       producer_epoch,
-                                       timeout,
-                                       version};
+constexpr std::array end_txn_arguments{
+    ArgumentSpec{"result", choice, "whether to commit or abort", true, results},
+    transactional_id,
+    producer_id,
+    producer_epoch,
+    timeout,
+    version};
 constexpr std::array find_coordinator_arguments{
     ArgumentSpec{"key", text, "a transactional id or a group id", true},
-    ArgumentSpec{"type", choice, "what the key is", false, "transaction|group"}.by_default(
+    ArgumentSpec{"type", choice, "the type of the key", false, "transaction|group"}.by_default(
         "transaction"),
     timeout, version};
 constexpr std::array join_group_arguments{
     group,
-    ArgumentSpec{"topics", topics, "what it subscribes to"}.by_default("remembered"),
+    ArgumentSpec{"topics", topics, "the topics to subscribe to"}.by_default("remembered"),
     session_timeout,
     rebalance_timeout,
     assignor,
     owned,
-    ArgumentSpec{"generation", int32, "in which it owned that"}.by_default("the remembered one"),
+    ArgumentSpec{"generation", int32, "the generation in which the member owned those partitions"}
+        .by_default("the remembered one"),
     member_id,
     instance_id,
     timeout.by_default("a little more than rebalance_timeout"),
     version};
 constexpr std::array member_arguments{group, generation, member_id, instance_id, timeout, version};
 constexpr std::array offset_commit_arguments{
-    ArgumentSpec{"offsets", offsets, "{in-0: 10}: the next offset to read", true},
+    ArgumentSpec{"offsets", offsets,
+                 "the next offset to read in each partition, such as {in-0: 10}", true},
     group,
     generation,
     member_id,
@@ -139,21 +152,24 @@ constexpr std::array offset_commit_arguments{
     timeout,
     version};
 constexpr std::array offset_fetch_arguments{
-    ArgumentSpec{"partitions", partitions, "whose offsets", true}, group,
-    ArgumentSpec{"require_stable", boolean, "refuse while a transaction is pending"}.by_default(
-        "true"),
+    ArgumentSpec{"partitions", partitions, "the partitions of the offsets", true}, group,
+    ArgumentSpec{"require_stable", boolean,
+                 "fail with UNSTABLE_OFFSET_COMMIT while a transaction has an offset pending"}
+        .by_default("true"),
     timeout, version};
 constexpr std::array offset_delete_arguments{
-    ArgumentSpec{"partitions", partitions, "whose offsets", true}, group, timeout, version};
-constexpr std::array describe_groups_arguments{ArgumentSpec{"group", text, "which one", true},
-                                               timeout, version};
+    ArgumentSpec{"partitions", partitions, "the partitions of the offsets", true}, group, timeout,
+    version};
+constexpr std::array describe_groups_arguments{
+    ArgumentSpec{"group", text, "the id to describe", true}, timeout, version};
 constexpr std::array list_offsets_arguments{
     ArgumentSpec{"of", partition, "the partition", true},
     ArgumentSpec{"at", choice, "which end of the log", false, "earliest|latest"}.by_default(
         "latest"),
     isolation, timeout, version};
 constexpr auto fetch_bytes =
-    ArgumentSpec{"fetch_bytes", int32, "of one Fetch; 1: a batch at a time"}.by_default("1 MiB");
+    ArgumentSpec{"fetch_bytes", int32, "the size limit of one Fetch; 1 reads one batch at a time"}
+        .by_default("1 MiB");
 constexpr std::array fetch_arguments{
     ArgumentSpec{"from", partition, "the partition", true},
     ArgumentSpec{"offset", int64, "the first offset to read"}.by_default("0"),
@@ -162,34 +178,36 @@ constexpr std::array fetch_arguments{
     timeout,
     version};
 constexpr std::array describe_transactions_arguments{
-    ArgumentSpec{"transactional_id", text, "which one", true}, timeout, version};
+    ArgumentSpec{"transactional_id", text, "the id to describe", true}, timeout, version};
 constexpr std::array describe_producers_arguments{
     ArgumentSpec{"of", partition, "the partition", true}, timeout, version};
 constexpr std::array write_txn_markers_arguments{
-    ArgumentSpec{"to", partitions, "where to", true},
-    ArgumentSpec{"result", choice, "which marker", true, results},
-    ArgumentSpec{"coordinator_epoch", int32, "written into the marker"}.by_default("0"),
-    ArgumentSpec{"transaction_version", int8, "0 or 2 (version 2 of the API)"}.by_default("0"),
+    ArgumentSpec{"to", partitions, "the destination", true},
+    ArgumentSpec{"result", choice, "the type of the marker", true, results},
+    ArgumentSpec{"coordinator_epoch", int32, "the coordinator epoch to write into the marker"}
+        .by_default("0"),
+    ArgumentSpec{"transaction_version", int8, "0 or 2; needs WriteTxnMarkers v2"}.by_default("0"),
     producer_id,
     producer_epoch,
     timeout,
     version};
 constexpr std::array create_topics_arguments{
     ArgumentSpec{"name", text, "the topic", true},
-    ArgumentSpec{"partitions", int32, "how many"}.by_default("1"),
+    ArgumentSpec{"partitions", int32, "the total number"}.by_default("1"),
     ArgumentSpec{"replication_factor", int16, "replicas of each partition"}.by_default("1"),
     timeout, version};
 constexpr std::array delete_records_arguments{
     ArgumentSpec{"of", partition, "the partition", true},
-    ArgumentSpec{"before", int64, "the first offset that stays", true}, timeout, version};
+    ArgumentSpec{"before", int64, "the first offset to keep", true}, timeout, version};
 constexpr std::array metadata_arguments{
-    ArgumentSpec{"topics", topics, "which topics"}.by_default("all that the scenario declares"),
+    ArgumentSpec{"topics", topics, "the topics to describe"}.by_default(
+        "all that the scenario declares"),
     timeout, version};
 constexpr std::array api_versions_arguments{timeout, version};
 
 constexpr std::array join_arguments{
     ArgumentSpec{"group", text, "the group id", true},
-    ArgumentSpec{"topics", topics, "what it subscribes to", true},
+    ArgumentSpec{"topics", topics, "the topics to subscribe to", true},
     session_timeout,
     rebalance_timeout,
     assignor,
@@ -199,18 +217,20 @@ constexpr std::array join_arguments{
         .by_default("classic")};
 constexpr std::array read_arguments{
     ArgumentSpec{"from", partition, "the partition", true},
-    ArgumentSpec{"isolation", choice, "what is visible", false, isolation_levels}.by_default(
+    ArgumentSpec{"isolation", choice, "the isolation level", false, isolation_levels}.by_default(
         "read_committed"),
-    ArgumentSpec{"start", int64, "where it begins"}.by_default("the first offset"),
-    ArgumentSpec{"store", records, "what it has already, as from a checkpoint"},
-    ArgumentSpec{"mistake", choice, "how it gets answers wrong", false, reader_mistake_choices},
+    ArgumentSpec{"start", int64, "the first offset to read"}.by_default("the first offset"),
+    ArgumentSpec{"store", records,
+                 "the records that the reader already has, such as from a checkpoint"},
+    ArgumentSpec{"mistake", choice, "a client bug to imitate", false, reader_mistake_choices},
     fetch_bytes};
 constexpr std::array recover_arguments{
     ArgumentSpec{"from", partition, "the snapshot partition", true},
-    ArgumentSpec{"bound", choice, "where the read may stop", false,
+    ArgumentSpec{"bound", choice, "the offset up to which recovery reads", false,
                  "high_watermark|last_stable_offset"}
         .by_default("high_watermark"),
-    ArgumentSpec{"stall_timeout", duration, "without progress"}.by_default("3m")};
+    ArgumentSpec{"stall_timeout", duration, "how long to wait without progress before failing"}
+        .by_default("3m")};
 constexpr std::array watermarks_arguments{ArgumentSpec{"of", partition, "the partition", true}};
 
 constexpr ArgumentSpec input{"from", partition, "the input partition", true};
@@ -243,78 +263,67 @@ constexpr std::array relay_arguments{
     append,
     generation,
     member_id,
-    ArgumentSpec{"version", int16, "of TxnOffsetCommit, where 2 sends no generation"}.by_default(
-        "the newest"),
+    ArgumentSpec{"version", int16, "the TxnOffsetCommit version; version 2 sends no generation"}
+        .by_default("the newest"),
     ArgumentSpec{"result", choice, "how the transaction ends", false, results}.by_default(
         "commit")};
 
 constexpr std::array producer_returns{
-    ReturnSpec{"producer_id", Shape::number, "what it was given"},
-    ReturnSpec{"producer_epoch", Shape::number, "what it was given"}};
-constexpr std::array produce_returns{ReturnSpec{"offset", Shape::number, "of the first record"}};
+    ReturnSpec{"producer_id", Shape::number, "the value that the coordinator returned"},
+    ReturnSpec{"producer_epoch", Shape::number, "the value that the coordinator returned"}};
+constexpr std::array produce_returns{
+    ReturnSpec{"offset", Shape::number, "the number of the batch's first record"}};
 constexpr std::array coordinator_returns{ReturnSpec{"node", Shape::number, "the broker's id"}};
 constexpr std::array join_group_returns{
-    ReturnSpec{"generation", Shape::number, "of the group"},
+    ReturnSpec{"generation", Shape::number, "the group's generation"},
     ReturnSpec{"leader", Shape::boolean, "whether this member is the leader"}};
-constexpr std::array assignment_returns{ReturnSpec{"partitions", Shape::list, "assigned ones"}};
-constexpr std::array join_returns{ReturnSpec{"partitions", Shape::list, "assigned ones"},
-                                  ReturnSpec{"generation", Shape::number, "of the group"}};
+constexpr std::array assignment_returns{
+    ReturnSpec{"partitions", Shape::list, "the assigned partitions"}};
+constexpr std::array join_returns{
+    ReturnSpec{"partitions", Shape::list, "the assigned partitions"},
+    ReturnSpec{"generation", Shape::number, "the group's generation"}};
 constexpr std::array offset_fetch_returns{
-    ReturnSpec{"offsets", Shape::map, "{in-0: 10}; -1: none committed"}};
+    ReturnSpec{"offsets", Shape::map, "the committed offsets, such as {in-0: 10}; -1 means none"}};
 constexpr std::array describe_groups_returns{
     ReturnSpec{"state", Shape::text, "Stable, Empty, Dead, ..."},
-    ReturnSpec{"members", Shape::number, "how many"}};
-constexpr std::array list_offsets_returns{ReturnSpec{"offset", Shape::number, "the answer"}};
+    ReturnSpec{"members", Shape::number, "the total number"}};
+constexpr std::array list_offsets_returns{
+    ReturnSpec{"offset", Shape::number, "the offset at that end of the log"}};
 constexpr std::array fetch_returns{
-    ReturnSpec{"records", Shape::list, "as sent by the broker, aborted ones included"},
-    ReturnSpec{"aborted", Shape::number, "entries in the list of aborted transactions"},
-    ReturnSpec{"high_watermark", Shape::number, "of the partition"},
-    ReturnSpec{"last_stable_offset", Shape::number, "of the partition"}};
+    ReturnSpec{"records", Shape::list,
+               "the records as the broker sent them, including aborted ones"},
+    ReturnSpec{"aborted", Shape::number,
+               "the number of aborted transactions listed in the response"},
+    ReturnSpec{"high_watermark", Shape::number, "the partition's current value"},
+    ReturnSpec{"last_stable_offset", Shape::number, "the partition's current value"}};
 constexpr std::array describe_transactions_returns{
     ReturnSpec{"state", Shape::text, "Ongoing, CompleteCommit, ..."},
-    ReturnSpec{"producer_id", Shape::number, "of the transaction"},
-    ReturnSpec{"producer_epoch", Shape::number, "of the transaction"},
-    ReturnSpec{"partitions", Shape::list, "in the transaction"}};
+    ReturnSpec{"producer_id", Shape::number,
+               "the value that the coordinator has for this transactional id"},
+    ReturnSpec{"producer_epoch", Shape::number,
+               "the value that the coordinator has for this transactional id"},
+    ReturnSpec{"partitions", Shape::list, "the partitions in the transaction"}};
 constexpr std::array describe_producers_returns{
     ReturnSpec{"open", Shape::list, "first offset of each open transaction"},
-    ReturnSpec{"producers", Shape::number, "that the leader remembers"}};
+    ReturnSpec{"producers", Shape::number,
+               "the number of producers that the leader has state for"}};
 constexpr std::array delete_records_returns{
-    ReturnSpec{"low_watermark", Shape::number, "the first offset that is left"}};
+    ReturnSpec{"low_watermark", Shape::number, "the new log start offset"}};
 constexpr std::array metadata_returns{
-    ReturnSpec{"topics", Shape::map, "{state: 1}: partitions of each"},
-    ReturnSpec{"brokers", Shape::number, "how many"}};
+    ReturnSpec{"topics", Shape::map, "the number of partitions of each topic, such as {state: 1}"},
+    ReturnSpec{"brokers", Shape::number, "the total number"}};
 constexpr std::array api_versions_returns{
-    ReturnSpec{"transaction_version", Shape::number, "the finalized feature; 0 without it"}};
+    ReturnSpec{"transaction_version", Shape::number,
+               "the finalized level of transaction.version; 0 if the release has none"}};
 constexpr std::array read_returns{ReturnSpec{"records", Shape::list, "[k1=s1]"},
                                   ReturnSpec{"state", Shape::map, "the last value of each key"}};
 constexpr std::array recover_returns{
     ReturnSpec{"state", Shape::map, "the last value of each key"},
-    ReturnSpec{"records", Shape::number, "how many were read"},
-    ReturnSpec{"target", Shape::number, "the bound when it began"}};
+    ReturnSpec{"records", Shape::number, "the number of records read"},
+    ReturnSpec{"target", Shape::number, "the offset up to which recovery had to read"}};
 constexpr std::array watermarks_returns{
-    ReturnSpec{"high_watermark", Shape::number, "of the partition"},
-    ReturnSpec{"last_stable_offset", Shape::number, "of the partition"}};
-
-constexpr std::array start_arguments{
-    group,
-    ArgumentSpec{"input", text, "the input topic; its values are whole numbers", true},
-    ArgumentSpec{"snapshots", text, "the compacted topic for the sums", true},
-    ArgumentSpec{"protocol", choice, "the rebalance protocol", false, "eager|cooperative|consumer"}
-        .by_default("eager"),
-    ArgumentSpec{"session_timeout", duration, "the group session timeout"}.by_default("6s"),
-    ArgumentSpec{"fence", choice, "what its commits carry", false, "generation|none"}.by_default(
-        "generation")};
-constexpr std::array pause_arguments{
-    ArgumentSpec{"before", choice, "pause just before the next request of this API", false,
-                 "InitProducerId|TxnOffsetCommit|Produce|EndTxn|Fetch"}
-        .by_default("now")};
-constexpr std::array state_arguments{
-    ArgumentSpec{"timeout", duration, "how long to wait"}.by_default("2m")};
-constexpr ReturnSpec fenced{"fenced_commits", Shape::number, "how many of its commits were fenced"};
-constexpr std::array state_returns{
-    ReturnSpec{"state", Shape::map, "SUM@NEXT_OFFSET of each key, in its memory"},
-    ReturnSpec{"partitions", Shape::list, "the partitions that it believes it owns"}, fenced};
-constexpr std::array stop_returns{fenced};
+    ReturnSpec{"high_watermark", Shape::number, "the partition's current value"},
+    ReturnSpec{"last_stable_offset", Shape::number, "the partition's current value"}};
 
 constexpr VerbSpec of_client(std::string_view name, std::string_view meaning,
                              std::string_view shorthand, std::span<const ArgumentSpec> arguments,
@@ -322,16 +331,11 @@ constexpr VerbSpec of_client(std::string_view name, std::string_view meaning,
   return {name, VerbKind::composite, {}, meaning, shorthand, arguments, returns, needs};
 }
 
-constexpr VerbSpec of_processor(std::string_view name, std::string_view meaning,
-                                std::span<const ArgumentSpec> arguments = {},
-                                std::span<const ReturnSpec> returns = {}) {
-  return {name, VerbKind::processor, {}, meaning, "", arguments, returns};
-}
-
 constexpr std::array all_verbs{
-    VerbSpec{"init_producer_id", VerbKind::wire, ApiKey::init_producer_id,
-             "gets a producer id and epoch; a transactional id fences its earlier owner",
-             "transactional_id", init_producer_id_arguments, producer_returns},
+    VerbSpec{
+        "init_producer_id", VerbKind::wire, ApiKey::init_producer_id,
+        "gets a producer id and epoch; with a transactional id, it fences the previous producer",
+        "transactional_id", init_producer_id_arguments, producer_returns},
     VerbSpec{"add_partitions_to_txn",
              VerbKind::wire,
              ApiKey::add_partitions_to_txn,
@@ -358,21 +362,21 @@ constexpr std::array all_verbs{
              txn_offset_commit_arguments,
              {},
              Needs::producer},
-    VerbSpec{"end_txn", VerbKind::wire, ApiKey::end_txn, "commits or aborts", "result",
-             end_txn_arguments, producer_returns, Needs::producer},
+    VerbSpec{"end_txn", VerbKind::wire, ApiKey::end_txn, "commits or aborts the transaction",
+             "result", end_txn_arguments, producer_returns, Needs::producer},
     VerbSpec{"find_coordinator", VerbKind::wire, ApiKey::find_coordinator,
-             "asks which broker coordinates", "key", find_coordinator_arguments,
-             coordinator_returns},
+             "finds the coordinator of a transactional id or group", "key",
+             find_coordinator_arguments, coordinator_returns},
     VerbSpec{"join_group", VerbKind::wire, ApiKey::join_group,
-             "one JoinGroup request; MEMBER_ID_REQUIRED is retried like a retriable error", "",
-             join_group_arguments, join_group_returns, Needs::group},
+             "sends one JoinGroup request; MEMBER_ID_REQUIRED is retried like a retriable error",
+             "", join_group_arguments, join_group_returns, Needs::group},
     VerbSpec{"sync_group", VerbKind::wire, ApiKey::sync_group,
-             "one SyncGroup request; the leader assigns", "", member_arguments, assignment_returns,
-             Needs::group},
+             "sends one SyncGroup request; the group leader includes the assignment", "",
+             member_arguments, assignment_returns, Needs::group},
     VerbSpec{"heartbeat",
              VerbKind::wire,
              ApiKey::heartbeat,
-             "one Heartbeat request",
+             "sends one Heartbeat request",
              "",
              member_arguments,
              {},
@@ -380,7 +384,7 @@ constexpr std::array all_verbs{
     VerbSpec{"leave_group",
              VerbKind::wire,
              ApiKey::leave_group,
-             "one LeaveGroup request",
+             "sends one LeaveGroup request",
              "",
              member_arguments,
              {},
@@ -393,33 +397,34 @@ constexpr std::array all_verbs{
              offset_commit_arguments,
              {},
              Needs::group},
-    VerbSpec{"offset_fetch", VerbKind::wire, ApiKey::offset_fetch, "asks for committed offsets", "",
-             offset_fetch_arguments, offset_fetch_returns, Needs::group},
+    VerbSpec{"offset_fetch", VerbKind::wire, ApiKey::offset_fetch,
+             "fetches a group's committed offsets", "", offset_fetch_arguments,
+             offset_fetch_returns, Needs::group},
     VerbSpec{"offset_delete",
              VerbKind::wire,
              ApiKey::offset_delete,
-             "forgets committed offsets",
+             "deletes a group's committed offsets",
              "",
              offset_delete_arguments,
              {},
              Needs::group},
-    VerbSpec{"describe_groups", VerbKind::wire, ApiKey::describe_groups,
-             "asks the coordinator about a group", "group", describe_groups_arguments,
-             describe_groups_returns},
-    VerbSpec{"list_offsets", VerbKind::wire, ApiKey::list_offsets, "asks where a log ends", "of",
-             list_offsets_arguments, list_offsets_returns},
-    VerbSpec{"fetch", VerbKind::wire, ApiKey::fetch, "one Fetch request", "from", fetch_arguments,
-             fetch_returns},
+    VerbSpec{"describe_groups", VerbKind::wire, ApiKey::describe_groups, "describes a group",
+             "group", describe_groups_arguments, describe_groups_returns},
+    VerbSpec{"list_offsets", VerbKind::wire, ApiKey::list_offsets,
+             "gets the earliest or latest offset of a partition", "of", list_offsets_arguments,
+             list_offsets_returns},
+    VerbSpec{"fetch", VerbKind::wire, ApiKey::fetch, "sends one Fetch request", "from",
+             fetch_arguments, fetch_returns},
     VerbSpec{"describe_transactions", VerbKind::wire, ApiKey::describe_transactions,
-             "asks the coordinator about a transactional id", "transactional_id",
-             describe_transactions_arguments, describe_transactions_returns},
+             "describes a transactional id", "transactional_id", describe_transactions_arguments,
+             describe_transactions_returns},
     VerbSpec{"describe_producers", VerbKind::wire, ApiKey::describe_producers,
-             "asks a leader about the producers of a partition", "of", describe_producers_arguments,
+             "lists the producers of a partition", "of", describe_producers_arguments,
              describe_producers_returns},
     VerbSpec{"write_txn_markers",
              VerbKind::wire,
              ApiKey::write_txn_markers,
-             "writes markers, as the abort tool does",
+             "writes transaction markers directly, as kafka-transactions.sh abort does",
              "",
              write_txn_markers_arguments,
              {},
@@ -432,46 +437,39 @@ constexpr std::array all_verbs{
              create_topics_arguments,
              {}},
     VerbSpec{"delete_records", VerbKind::wire, ApiKey::delete_records,
-             "deletes the beginning of a log", "", delete_records_arguments,
+             "deletes the records before an offset", "", delete_records_arguments,
              delete_records_returns},
-    VerbSpec{"metadata", VerbKind::wire, ApiKey::metadata, "asks for topics and leaders", "topics",
-             metadata_arguments, metadata_returns},
-    VerbSpec{"api_versions", VerbKind::wire, ApiKey::api_versions, "asks what a broker offers", "",
-             api_versions_arguments, api_versions_returns},
+    VerbSpec{"metadata", VerbKind::wire, ApiKey::metadata, "fetches topics and their leaders",
+             "topics", metadata_arguments, metadata_returns},
+    VerbSpec{"api_versions", VerbKind::wire, ApiKey::api_versions,
+             "fetches a broker's API versions and features", "", api_versions_arguments,
+             api_versions_returns},
 
-    of_client("join", "JoinGroup and SyncGroup until it has an assignment", "", join_arguments,
-              join_returns),
-    of_client("read", "all records that an isolation level shows", "from", read_arguments,
-              read_returns),
-    of_client("recover", "reads a snapshot partition read_committed up to a bound", "from",
+    of_client("join", "sends JoinGroup and SyncGroup until the member has an assignment", "",
+              join_arguments, join_returns),
+    of_client("read", "reads all records that are visible at an isolation level", "from",
+              read_arguments, read_returns),
+    of_client("recover", "reads a snapshot partition with read_committed, up to a bound", "from",
               recover_arguments, recover_returns),
-    of_client("watermarks", "ListOffsets under both isolation levels", "of", watermarks_arguments,
-              watermarks_returns),
+    of_client("watermarks", "gets the high watermark and the last stable offset with ListOffsets",
+              "of", watermarks_arguments, watermarks_returns),
 
     of_client("consume", "reads from the group's committed offset and remembers the records",
               "from", consume_arguments, read_returns),
     VerbSpec{"transform", VerbKind::wire, ApiKey::produce,
              "writes the consumed records as one batch", "to", transform_arguments,
              produce_returns},
-    of_client("relay", "four steps: consume, transform, txn_offset_commit and end_txn", "",
+    of_client("relay", "runs four steps: consume, transform, txn_offset_commit and end_txn", "",
               relay_arguments, producer_returns, Needs::producer),
 
     VerbSpec{"crash",
              VerbKind::actor,
              {},
-             "its connections close, and it forgets everything",
+             "kills the actor: its connections close, and it loses its state",
              "",
              {},
              {}},
 
-    of_processor("start", "starts a real fencing::Processor that sums the input by key",
-                 start_arguments),
-    of_processor("pause", "freezes its Processor, as SIGSTOP does", pause_arguments),
-    of_processor("resume", "lets its paused Processor continue"),
-    of_processor("kill", "ends its Processor at once, as SIGKILL does"),
-    of_processor("stop", "shuts its Processor down and waits for the end", {}, stop_returns),
-    of_processor("state", "waits until its Processor has committed all input, or is paused",
-                 state_arguments, state_returns),
 };
 
 }  // namespace
@@ -479,6 +477,7 @@ constexpr std::array all_verbs{
 std::span<const VerbSpec> actor_verbs() {
   static const std::vector<VerbSpec> verbs = [] {
     std::vector<VerbSpec> joined(all_verbs.begin(), all_verbs.end());
+    for (const VerbSpec& verb : processor_verbs()) joined.push_back(verb);
     for (const VerbSpec& verb : operator_verbs()) joined.push_back(verb);
     return joined;
   }();

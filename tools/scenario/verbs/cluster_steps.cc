@@ -27,21 +27,21 @@ std::string remark_on(FaultAction action) {
   switch (action) {
     case FaultAction::hold:
     case FaultAction::hold_reply:
-      return "from now on";
+      return "matching messages are held from now on";
     case FaultAction::drop:
-      return "it will be lost";
+      return "a matching request will be lost";
     case FaultAction::lose_reply:
-      return "its answer will be lost";
+      return "the response to a matching request will be lost";
     case FaultAction::delay:
-      return "it will be late";
+      return "a matching request will be delayed";
     case FaultAction::duplicate:
-      return "it will arrive twice";
+      return "a matching request will arrive twice";
     case FaultAction::reorder:
-      return "the next one will overtake it";
+      return "a matching request will arrive after the next one";
     case FaultAction::error:
-      return "the error will be its answer";
+      return "a matching request will get this error";
     case FaultAction::close:
-      return "the connection will close instead";
+      return "a matching request will close its connection";
   }
   return {};
 }
@@ -105,7 +105,7 @@ ClusterStepResult plan_crash(FaultTarget& cluster, const Arguments& arguments) {
   const std::uint64_t id = cluster.crash_at(
       {arguments.text("point").value_or(""), number(arguments, "broker"), arguments.text("of"),
        number(arguments, "skip").value_or(0), unsynced_of(arguments)});
-  return {"waits for its moment", "", PlannedFault{id, true}};
+  return {"the broker will crash when it reaches this point", "", PlannedFault{id, true}};
 }
 
 ClusterStepResult change_broker(FaultTarget& cluster, const Step& step) {
@@ -122,7 +122,8 @@ ClusterStepResult change_broker(FaultTarget& cluster, const Step& step) {
     is_done = cluster.truncate(broker, partition, *step.arguments.integer("to"));
   }
   if (is_done) return {};
-  return {"", "broker " + std::to_string(broker) + " is in no state to " + std::string(verb)};
+  return {"",
+          "broker " + std::to_string(broker) + " is in the wrong state for " + std::string(verb)};
 }
 
 // ---- leaders
@@ -144,7 +145,7 @@ ClusterStepResult elect(FaultTarget& cluster, const Step& step) {
                     number(step.arguments, "broker").value_or(-1));
   if (!code) return {"", code.error().text, {}, code.error().kind == ErrorKind::refused};
   if (*code == protocol::ErrorCode::none) return {};
-  return {"", "the controller answers " + std::string(to_string(*code))};
+  return {"", "the controller refused with " + std::string(to_string(*code))};
 }
 
 // ---- names in the file
@@ -216,38 +217,39 @@ void check_cluster_step(const Scenario& scenario, const Step& step, Mistakes& mi
     std::vector<std::string> names;
     for (const protocol::Api& it : protocol::apis()) names.emplace_back(it.name);
     if (api == nullptr)
-      mistakes.add(step.place, "no API is called '" + *name + "'" + suggestion(*name, names));
+      mistakes.add(step.place, "unknown API '" + *name + "'" + suggestion(*name, names));
     else if (is_error && !minibroker::can_answer_with_error(api->key))
-      mistakes.add(step.place, "an answer of " + *name + " has no place for one error");
+      mistakes.add(step.place, "a response to " + *name +
+                                   " has no single error code to set; choose another API or fault");
   }
   const auto error = is_error ? step.arguments.text("error") : std::nullopt;
   if (error && !protocol::parse_error_code(*error)) {
     std::vector<std::string> names;
     for (const protocol::ErrorCodeInfo& info : protocol::error_codes())
       names.emplace_back(info.name);
-    mistakes.add(step.place, "no error is called '" + *error + "'" + suggestion(*error, names));
+    mistakes.add(step.place, "unknown error '" + *error + "'" + suggestion(*error, names));
   }
   if (const auto point = step.arguments.text("point")) {
     const auto points = minibroker::sim::cut_points();
     const std::vector<std::string> names(points.begin(), points.end());
     if (std::find(names.begin(), names.end(), *point) == names.end())
-      mistakes.add(step.place, "no cut point '" + *point + "'" + suggestion(*point, names));
+      mistakes.add(step.place, "unknown cut point '" + *point + "'" + suggestion(*point, names));
   }
   const std::int64_t count = step.arguments.integer("count").value_or(1);
   if (count < -1 || count == 0)
-    mistakes.add(step.place, "'count' has to be 1 or more, or -1 for all that come");
+    mistakes.add(step.place, "'count' must be at least 1, or -1 for no limit");
   if (step.arguments.integer("skip").value_or(0) < 0)
-    mistakes.add(step.place, "'skip' cannot be below 0");
+    mistakes.add(step.place, "'skip' must not be negative");
   int brokers = scenario.brokers;
   for (const Variant& variant : scenario.variants)
     brokers = std::max(brokers, variant.brokers.value_or(0));
   for (const char* name : {"broker", "from_broker"})
     if (const auto id = step.arguments.integer(name); id && (*id < 1 || *id > brokers))
-      mistakes.add(step.place, "there is no broker " + std::to_string(*id) + "; they are 1 to " +
-                                   std::to_string(brokers));
+      mistakes.add(step.place, "there is no broker " + std::to_string(*id) +
+                                   "; the broker ids are 1 to " + std::to_string(brokers));
   check_aims(scenario, brokers, step, mistakes);
   if (step.arguments.has("between") != step.arguments.has("and"))
-    mistakes.add(step.place, "a link has two sides: between: ..., and: ...");
+    mistakes.add(step.place, "a link needs two sides; write between: ..., and: ...");
 }
 
 }  // namespace fencepost::scenario

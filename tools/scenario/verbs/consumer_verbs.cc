@@ -59,7 +59,7 @@ asio::awaitable<void> join_consumer_group(StepRun& run) {
     if (outcome != "NONE" || !member.assignment.empty()) break;
     if (clock.now() + between_heartbeats > deadline) {
       run.answer.outcome = "STALLED";
-      run.answer.detail = "the coordinator has assigned nothing";
+      run.answer.detail = "the coordinator assigned no partition in time";
       co_return;
     }
     co_await clock.sleep_until(clock.now() + between_heartbeats);

@@ -15,9 +15,9 @@ using request_arguments::timeout;
 using request_arguments::version;
 
 constexpr ArgumentSpec the_partition{"partition", partition, "the partition", true};
-constexpr ArgumentSpec config_topic{"topic", text, "the topic whose config it is"};
+constexpr ArgumentSpec config_topic{"topic", text, "the topic that has the setting"};
 constexpr auto config_broker =
-    ArgumentSpec{"broker", int32, "the broker whose config it is"}.by_default(
+    ArgumentSpec{"broker", int32, "the broker that has the setting"}.by_default(
         "all brokers, unless there is a topic");
 
 constexpr std::array list_transactions{
@@ -25,14 +25,17 @@ constexpr std::array list_transactions{
         "state", choice, "only transactions in this state", false,
         "Empty|Ongoing|PrepareCommit|PrepareAbort|CompleteCommit|CompleteAbort|PrepareEpochFence"}
         .by_default("all"),
-    ArgumentSpec{"producer_id", int64, "only those of this producer"}.by_default("all"),
-    ArgumentSpec{"older_than", duration, "only those that began longer ago"}.by_default("all"),
+    ArgumentSpec{"producer_id", int64, "only transactions of this producer id"}.by_default("all"),
+    ArgumentSpec{"older_than", duration,
+                 "only transactions that have been open for longer than this"}
+        .by_default("all"),
     timeout, version};
-constexpr std::array delete_topics{ArgumentSpec{"topics", topics, "what to delete", true}, timeout,
-                                   version};
-constexpr std::array create_partitions{ArgumentSpec{"topic", text, "the topic", true},
-                                       ArgumentSpec{"partitions", int32, "the new total", true},
-                                       timeout, version};
+constexpr std::array delete_topics{ArgumentSpec{"topics", topics, "the topics to delete", true},
+                                   timeout, version};
+constexpr std::array create_partitions{
+    ArgumentSpec{"topic", text, "the topic", true},
+    ArgumentSpec{"partitions", int32, "the new total number of partitions", true}, timeout,
+    version};
 constexpr std::array delete_groups{ArgumentSpec{"group", text, "the group id", true}, timeout,
                                    version};
 constexpr std::array alter_configs{
@@ -41,10 +44,10 @@ constexpr std::array alter_configs{
 constexpr std::array describe_configs{ArgumentSpec{"key", text, "the name of the setting", true},
                                       config_topic, config_broker, timeout, version};
 constexpr std::array update_features{
-    ArgumentSpec{"feature", text, "its name, such as transaction.version", true},
-    ArgumentSpec{"level", int16, "the new level", true},
-    ArgumentSpec{"downgrade", boolean, "needed for a lower level"}.by_default("false"), timeout,
-    version};
+    ArgumentSpec{"feature", text, "the name of the feature, such as transaction.version", true},
+    ArgumentSpec{"level", int16, "the new feature level", true},
+    ArgumentSpec{"downgrade", boolean, "must be true to lower the level"}.by_default("false"),
+    timeout, version};
 constexpr std::array elect_leaders{
     the_partition,
     ArgumentSpec{"kind", choice, "the election type", false, "preferred|unclean"}.by_default(
@@ -58,15 +61,17 @@ constexpr std::array list_reassignments{the_partition, timeout, version};
 
 constexpr std::array listed_transactions{
     ReturnSpec{"transactions", Shape::map, "the state of each transactional id"}};
-constexpr std::array described_config{ReturnSpec{"value", Shape::text, "as Kafka prints it"}};
+constexpr std::array described_config{
+    ReturnSpec{"value", Shape::text, "the value, as Kafka prints it"}};
 constexpr std::array listed_reassignment{
-    ReturnSpec{"replicas", Shape::list, "old and new ones; empty when none are moving"},
-    ReturnSpec{"adding", Shape::list, "replicas that join"},
-    ReturnSpec{"removing", Shape::list, "replicas that leave"}};
+    ReturnSpec{"replicas", Shape::list,
+               "the old and the new replicas; empty if no reassignment is in progress"},
+    ReturnSpec{"adding", Shape::list, "the replicas being added"},
+    ReturnSpec{"removing", Shape::list, "the replicas being removed"}};
 
 constexpr std::array verbs{
     VerbSpec{"list_transactions", VerbKind::wire, ApiKey::list_transactions,
-             "asks every broker for its transactions", "state", list_transactions,
+             "lists the transactions of all brokers", "state", list_transactions,
              listed_transactions},
     VerbSpec{"delete_topics",
              VerbKind::wire,
@@ -108,7 +113,7 @@ constexpr std::array verbs{
     VerbSpec{"elect_leaders",
              VerbKind::wire,
              ApiKey::elect_leaders,
-             "asks for a leader election",
+             "triggers a leader election",
              "partition",
              elect_leaders,
              {}},

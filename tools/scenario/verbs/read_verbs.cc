@@ -128,7 +128,7 @@ asio::awaitable<std::optional<protocol::FetchResponse::PartitionData>> fetch_onc
   if (run.answer.outcome != "NONE") co_return std::nullopt;
   for (const auto& topic : response->responses)
     for (const auto& it : topic.partitions) co_return it;
-  run.answer = answer_of(Error{ErrorKind::malformed, "the answer holds no partition"});
+  run.answer = answer_of(Error{ErrorKind::malformed, "the response lists no partition"});
   co_return std::nullopt;
 }
 
@@ -196,7 +196,7 @@ asio::awaitable<bool> poll_to_end(StepRun& run, std::int64_t position, std::int6
     if (poll->has_fallen_over) run.answer.outcome = "FALLEN_OVER";
     if (!is_read && polls_without_news == polls_without_news_max) run.answer.outcome = "STALLED";
     if (run.answer.outcome == "STALLED")
-      run.answer.detail = "nothing new at offset " + std::to_string(position);
+      run.answer.detail = "the read makes no progress at offset " + std::to_string(position);
     if (run.answer.outcome != "NONE") co_return false;
   }
   co_return true;

@@ -11,12 +11,13 @@ namespace {
 using enum ArgumentType;
 
 constexpr std::array options{
-    StepOption{"expect", "an error name, values of the answer, or either by variant"},
+    StepOption{"expect", "the expected error name or result values; may be given per variant"},
     StepOption{"as", "runs in the background under this name; see await"},
-    StepOption{"hold", "keeps the request back under this name; see release"},
-    StepOption{"lose_reply", "true: it takes effect, and the answer is lost"},
-    StepOption{"retry",
-               "false: a retriable error is the answer; true: it is tried again even if expected"},
+    StepOption{"hold", "holds the request back under this name; see release"},
+    StepOption{"lose_reply", "true: the request takes effect, but its response is lost"},
+    StepOption{
+        "retry",
+        "false: do not retry a retriable error; true: retry it even if it is the expected result"},
     StepOption{"note", "printed with the step"},
     StepOption{"only", "the variants in which the step runs"},
     StepOption{"require", "like expect, and explore checks it in every schedule"},

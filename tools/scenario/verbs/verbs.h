@@ -83,6 +83,8 @@ std::span<const VerbSpec> actor_verbs();
 std::span<const VerbSpec> world_verbs();
 // The part of actor_verbs() that changes or lists topics, groups, configs, features and replicas.
 std::span<const VerbSpec> operator_verbs();
+// The part of actor_verbs() that drives a real Processor.
+std::span<const VerbSpec> processor_verbs();
 const VerbSpec* find_actor_verb(std::string_view name);
 const VerbSpec* find_world_verb(std::string_view name);
 std::string_view to_string(ArgumentType type);
