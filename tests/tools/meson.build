@@ -49,3 +49,5 @@ test('command', executable('command_test', 'wire/command_test.cc',
   override_options: unoptimised,
   cpp_args: ['-DFENCEPOST_COMMAND="' + fencepost.full_path() + '"'],
   link_with: test_main, dependencies: [catch2], include_directories: root), depends: fencepost)
+test('command_line', find_program('command_line.py'), args: [fencepost],
+  env: {'PYTHONDONTWRITEBYTECODE': '1'}, timeout: 240)

@@ -1,0 +1,147 @@
+#!/usr/bin/env python3
+"""What a newcomer sees first: help, mistyped names, a narrow terminal, NO_COLOR and the demo.
+
+usage: command_line.py FENCEPOST
+"""
+
+import contextlib
+import fcntl
+import os
+import pty
+import re
+import struct
+import subprocess
+import sys
+import termios
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parent.parent.parent
+sys.path[:0] = [str(ROOT / "tests/interop"), str(ROOT / "tools/packaging")]
+import cases
+from command_help import read_commands
+
+COLOUR = re.compile(r"\x1b\[[0-9;]*m")
+
+
+def piped(*command):
+    return subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
+
+
+def on_terminal(columns, *command, **variables):
+    """Returns what the command writes to a terminal of that width."""
+    screen, device = pty.openpty()
+    fcntl.ioctl(device, termios.TIOCSWINSZ, struct.pack("4H", 24, columns, 0, 0))
+    inherited = {key: it for key, it in os.environ.items() if key not in ("COLUMNS", "NO_COLOR")}
+    environment = {**inherited, "TERM": "xterm", **variables}
+    with subprocess.Popen(command, stdout=device, env=environment) as process:
+        os.close(device)
+        output = b""
+        with contextlib.suppress(OSError):  # Linux reports the end of a terminal as EIO
+            while chunk := os.read(screen, 65536):
+                output += chunk
+    os.close(screen)
+    assert process.returncode == 0, command
+    return output.decode().replace("\r", "")
+
+
+def wide_lines(text, columns):
+    """A command that the user may copy stays on one line."""
+    lines = COLOUR.sub("", text).splitlines()
+    return [it for it in lines if len(it) > columns and not it.lstrip().startswith("fencepost ")]
+
+
+def help_is_grouped(fencepost):
+    bare, asked = piped(fencepost), piped(fencepost, "help")
+    assert (bare.returncode, asked.returncode) == (2, 0)
+    assert bare.stdout == asked.stdout == piped(fencepost, "--help").stdout
+    assert re.search(r"Commands for testing an application:\n  check ", asked.stdout)
+    assert "Subcommands:" not in asked.stdout, "a command is in no group"
+
+
+def help_names_a_command(fencepost):
+    for words in (["run"], ["txn"], ["txn", "list"]):
+        assert piped(fencepost, "help", *words).stdout == piped(fencepost, *words, "--help").stdout
+    assert "find-hanging" in piped(fencepost, "txn").stdout
+
+
+def typos_get_a_suggestion(fencepost):
+    for typed, meant in (
+        ("cours", "course"),
+        ("chekc --help", "check"),
+        ("conf", "conform"),
+        ("help explor", "explore"),
+        ("find-hanging", "txn find-hanging"),
+        ("txn lsit", "list"),
+        ("run 02-two-owners --queit", "--quiet"),
+        ("explore --job=2", "--jobs"),
+    ):
+        result = piped(fencepost, *typed.split())
+        assert (result.returncode, result.stdout) == (2, ""), result
+        assert f"did you mean {meant}\n" in result.stderr, result
+    strange = piped(fencepost, "\x1b[2Jzzzzzz").stderr
+    assert r"unknown command '\x1b[2Jzzzzzz'" in strange and "did you mean" not in strange
+
+
+def every_help_fits(fencepost):
+    commands = {it.name: it for it in read_commands(Path(fencepost))}
+    assert {"fencepost check", "fencepost txn list", "fencepost bench"} <= commands.keys()
+    assert commands["fencepost"].subcommands[0].term == "check"
+    for name in commands:
+        words = [fencepost, *name.split()[1:], "--help"]
+        shown = on_terminal(80, *words)
+        assert not wide_lines(shown, 80), wide_lines(shown, 80)
+        assert shown.split() == piped(*words).stdout.split(), name
+
+
+def reports_fit(fencepost):
+    for columns in (60, 80):
+        for command in ("run 02-two-owners", "labs --all", "explore --defects"):
+            shown = on_terminal(columns, fencepost, *command.split())
+            assert not wide_lines(shown, columns), wide_lines(shown, columns)
+            assert COLOUR.sub("", shown).split() == piped(fencepost, *command.split()).stdout.split()
+    assert not wide_lines(on_terminal(200, fencepost, "labs", COLUMNS="50"), 50)
+
+
+def crash_table_fits(fencepost):
+    command = [fencepost, "explore", "commit-cut-points", "--table"]
+    table, blocks = piped(*command).stdout, on_terminal(80, *command)
+    assert not wide_lines(blocks, 80), wide_lines(blocks, 80)
+    points = r"\b(?:before|after|between|replicated)_\w+"
+    assert re.findall(points, blocks) == re.findall(points, table) != []
+    assert re.search(r"at the crash +m1 m2 \| m1 \| \? +PrepareCommit 0/1", blocks)
+
+
+def json_is_never_wrapped(fencepost):
+    command = [fencepost, "run", "00-idempotent-retry", "--json"]
+    assert on_terminal(60, *command) == piped(*command).stdout
+
+
+def colours_can_be_turned_off(fencepost):
+    command = [fencepost, "run", "00-idempotent-retry"]
+    assert COLOUR.search(on_terminal(80, *command))
+    assert COLOUR.search(on_terminal(80, *command, NO_COLOR=""))
+    assert "\x1b" not in on_terminal(80, *command, NO_COLOR="1")
+    assert "\x1b" not in on_terminal(80, *command, TERM="dumb")
+
+
+def demo_fits_one_screen(fencepost):
+    shown = on_terminal(80, ROOT / "tools/demo", fencepost)
+    assert len(shown.splitlines()) < 24 and not wide_lines(shown, 80), shown
+    assert re.search(r"loads sum@100.*CORRUPTED: 50 events.*loads sum@150.*INTACT", shown, re.DOTALL)
+
+
+if __name__ == "__main__":
+    cases.run(
+        [
+            ("no arguments and `help` list the commands by who needs them", help_is_grouped),
+            ("`help COMMAND` equals `COMMAND --help`", help_names_a_command),
+            ("a mistyped command or option gets the nearest name", typos_get_a_suggestion),
+            ("every help page fits 80 columns, and loses no word", every_help_fits),
+            ("reports fit the terminal, and lose no word", reports_fit),
+            ("the crash table becomes blocks on a narrow terminal", crash_table_fits),
+            ("JSON is never wrapped", json_is_never_wrapped),
+            ("NO_COLOR and a dumb terminal turn colours off", colours_can_be_turned_off),
+            ("the demo shows the corruption and its prevention on one screen", demo_fits_one_screen),
+        ],
+        os.path.abspath(sys.argv[1]),
+    )
