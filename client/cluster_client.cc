@@ -297,7 +297,7 @@ Task<protocol::MetadataResponse> ClusterClient::ask_for_metadata(TopicNames topi
   // A broker that has just started: it denies every topic.
   if (response->brokers.empty()) {
     try_last(any.value()->address());
-    co_return Error{ErrorKind::stalled, any.value()->address() + " does not know the cluster yet"};
+    co_return Error{ErrorKind::stalled, any.value()->address() + " has no cluster metadata yet"};
   }
   if (!remember(response.value(), version.value() >= metadata_first_with_epochs))
     try_last(any.value()->address());
@@ -429,7 +429,7 @@ Task<std::optional<Address>> ClusterClient::ask_for_coordinator(CoordinatorType 
   Address address{response->host, response->port};
   if (version.value() >= 4) {
     if (response->coordinators.empty())
-      co_return Error{ErrorKind::malformed, "FindCoordinator names no coordinator of " + key};
+      co_return Error{ErrorKind::malformed, "FindCoordinator returned no coordinator for " + key};
     const auto& coordinator = response->coordinators.front();
     code = coordinator.error_code;
     address = Address{coordinator.host, coordinator.port};

@@ -106,7 +106,7 @@ Result<TransactionalProducerOptions> Configuration::producer() const {
     producer.transactional_id = id.value;
   if (reader.error()) return *reader.error();
   if (producer.pipeline.batch_bytes_max > producer.buffered_bytes_max)
-    return invalid_argument("batch.size is above buffer.memory");
+    return invalid_argument("batch.size must not be larger than buffer.memory");
   return producer;
 }
 

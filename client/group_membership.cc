@@ -34,7 +34,7 @@ asio::awaitable<void> beat(MembershipPointer state, std::shared_ptr<Event> is_ov
 
 asio::awaitable<void> run_callback(MembershipPointer state, PartitionsCallback callback,
                                    std::vector<TopicPartition> partitions) {
-  std::string reason = "it has thrown what is no std::exception";
+  std::string reason = "it threw something that is not a std::exception";
   try {
     co_await callback(std::move(partitions));
     co_return;

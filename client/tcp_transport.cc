@@ -184,7 +184,7 @@ Task<void> TcpChannel::establish_tls(protocol::tls::Session session, Duration pa
   while (step.ok() && !tls_->is_established()) step = co_await read_encrypted();
   if (!step) {
     const bool is_untrusted = step.error().kind == ErrorKind::untrusted;
-    const std::string reason = alarm.has_rung() ? "no answer in time" : step.error().text;
+    const std::string reason = alarm.has_rung() ? "timed out" : step.error().text;
     co_return Error{is_untrusted ? ErrorKind::untrusted : ErrorKind::cannot_connect,
                     "cannot connect to " + address_ + ": establishing TLS: " + reason +
                         (was_heard_ ? "" : "; check security.protocol")};
@@ -260,8 +260,7 @@ std::string_view advice_on(const asio::error_code& failure) {
   if (failure == asio::error::connection_refused)
     return "; check that a broker listens there, on that port";
   if (failure == asio::error::host_not_found) return "; check the spelling of the name";
-  if (failure == asio::error::timed_out)
-    return "; check the address, and what may drop packets on the way";
+  if (failure == asio::error::timed_out) return "; check the address, and any firewall on the way";
   return {};
 }
 
@@ -330,7 +329,7 @@ Task<std::unique_ptr<Channel>> TcpTransport::connect(std::string host, int port)
     const Alarm alarm(socket, patience_);
     opened = co_await ask_proxy(socket, std::move(host), port);
     if (!opened) {
-      const std::string reason = alarm.has_rung() ? "no answer in time" : opened.error().text;
+      const std::string reason = alarm.has_rung() ? "timed out" : opened.error().text;
       co_return Error{ErrorKind::cannot_connect,
                       "cannot connect to " + address + " through " + to_string(to) + ": " + reason};
     }

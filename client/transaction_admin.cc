@@ -15,7 +15,7 @@ using protocol::ErrorCode;
 namespace {
 
 Error lacks(std::string what) {
-  return {ErrorKind::malformed, "the answer lacks " + std::move(what)};
+  return {ErrorKind::malformed, "the response lacks " + std::move(what)};
 }
 
 void add_partition(std::vector<protocol::DescribeProducersRequest::TopicRequest>& topics,
@@ -79,7 +79,7 @@ Task<std::vector<PartitionProducers>> describe_at_once(ClusterClient& cluster,
         one.failure =
             error_of("DescribeProducers of " + to_string(one.partition), answer.error_code);
     }
-  if (all.size() != partitions.size()) co_return lacks("a partition that was asked for");
+  if (all.size() != partitions.size()) co_return lacks("a requested partition");
   co_return all;
 }
 

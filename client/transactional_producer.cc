@@ -17,7 +17,8 @@ enum class Phase {
   over,        // fenced, or refused
 };
 
-constexpr const char* stray_record = "append() outside of a transaction: the record is in none";
+constexpr const char* stray_record =
+    "append() was called outside of a transaction, so the record was not sent; call begin() first";
 
 ProducerOutcome misuse(const char* text) {
   ProducerOutcome outcome;
@@ -277,7 +278,10 @@ asio::awaitable<ProducerOutcome> TransactionalProducer::init(std::function<bool(
 
 asio::awaitable<ProducerOutcome> TransactionalProducer::begin() {
   const auto state = state_;
-  if (state->phase != Phase::ready) co_return misuse("begin() outside of its place");
+  if (state->phase != Phase::ready)
+    co_return misuse(
+        "begin() needs a producer that is initialized, has not failed, and has no open "
+        "transaction");
   if (state->needs_new_epoch || state->pipeline->needs_new_epoch()) {
     ProducerOutcome bumped = co_await bump_epoch(state);
     state->note(bumped);

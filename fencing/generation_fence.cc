@@ -56,7 +56,7 @@ asio::awaitable<FencedBegin> GenerationFence::begin(client::TransactionalProduce
   if (begun.verdict.outcome != FenceOutcome::accepted) {
     begun.outcome.verdict = client::Verdict::abort;
     begun.outcome.text = "the member of group " + begun.shown.group_id +
-                         " has no generation: it has not joined, or was thrown out";
+                         " has no generation: it has not joined yet, or was removed from the group";
     co_return begun;
   }
   begun.outcome = co_await producer.begin();

@@ -55,7 +55,7 @@ PartitionOwner::PartitionOwner(asio::any_io_executor executor, client::ClusterCl
 
 Task<TakenOver> PartitionOwner::take_over() {
   const Error given_up{ErrorKind::closed,
-                       to_string(options_.snapshots) + " was given up before it was taken over"};
+                       to_string(options_.snapshots) + " was revoked before its takeover finished"};
   if (is_given_up_) co_return given_up;
   idle_.reset();
   Result<TakenOver> taken = co_await fence_and_read();

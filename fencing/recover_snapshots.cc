@@ -140,7 +140,7 @@ Task<std::string> describe_open_transaction(ClusterClient& cluster, TopicPartiti
   Result<std::optional<client::ActiveProducer>> oldest =
       co_await oldest_open(cluster, std::move(partition));
   if (!oldest) co_return oldest.error();
-  if (!oldest->has_value()) co_return std::string("no open transaction is known there");
+  if (!oldest->has_value()) co_return std::string("the leader reports no open transaction");
   const client::ActiveProducer& producer = **oldest;
   Result<std::string> owner = co_await describe_owner(cluster, producer.producer_id);
   co_return "the transaction of producer " + std::to_string(producer.producer_id) + " (epoch " +
@@ -158,17 +158,18 @@ asio::awaitable<Error> diagnose(ClusterClient& cluster, TopicPartition partition
                                 std::int64_t target, std::optional<Error> problem) {
   Result<client::ListedOffset> end = co_await client::list_offset(
       cluster, partition, client::latest_timestamp, IsolationLevel::read_uncommitted);
-  if (!end) co_return stalled("the leader cannot be asked: " + end.error().text);
+  if (!end) co_return stalled("the leader cannot be queried: " + end.error().text);
   if (end->error_code != ErrorCode::none)
-    co_return stalled("the leader answers " + to_string(end->error_code));
+    co_return stalled("DescribeProducers returned " + to_string(end->error_code));
   if (end->offset < target)
     co_return Error{ErrorKind::truncated, "the log ends at " + std::to_string(end->offset) +
                                               ", below the target: it was truncated"};
   if (problem.has_value()) co_return stalled("the last fetch failed: " + problem->text);
   Result<std::string> open = co_await describe_open_transaction(cluster, std::move(partition));
   if (open.ok()) co_return stalled(open.value());
-  co_return stalled("an open transaction holds back the last stable offset (whose is not known: " +
-                    open.error().text + ")");
+  co_return stalled(
+      "an open transaction holds back the last stable offset (its producer is unknown: " +
+      open.error().text + ")");
 }
 
 asio::awaitable<Error> fail(ClusterClient& cluster, TopicPartition partition, Progress progress,
@@ -302,7 +303,7 @@ asio::awaitable<void> report_stall(ClusterClient& cluster, TopicPartition partit
     if (progress->problem.has_value())
       *place = "the last fetch failed: " + progress->problem->text;
     else if (!log.is_at_stable_end())
-      *place = "the leader does not answer Fetch requests, or throttles them";
+      *place = "the leader does not respond to Fetch requests, or throttles them";
     else if (log.is_stream())
       options.fetcher->run_in_background(diagnose_into(place, cluster, partition, progress->end));
     else
@@ -321,7 +322,7 @@ std::function<bool()> watch_first_requests(const client::Clock& clock,
   return [&clock, &options, deadline] {
     if (options.on_stall && clock.now() >= *deadline) {
       *deadline = clock.now() + stall_report_interval;
-      options.on_stall("the leader cannot be asked where the log begins and ends");
+      options.on_stall("the leader cannot be queried for the log's start and end offsets");
     }
     return options.should_stop && options.should_stop();
   };
@@ -380,7 +381,8 @@ Task<Recovery> recover_snapshots(ClusterClient& cluster, TopicPartition partitio
   SnapshotLog log(cluster, partition, recovery.position, options);
   while (recovery.position < progress.end) {
     if (options.should_stop && options.should_stop())
-      co_return Error{ErrorKind::closed, "the recovery of " + to_string(partition) + " was ended"};
+      co_return Error{ErrorKind::closed,
+                      "the recovery of " + to_string(partition) + " was cancelled"};
     if (progress.is_over || clock.now() >= progress.stall_deadline)
       co_return co_await fail(cluster, partition, progress, options.stall_timeout);
     const std::int64_t before = recovery.position;

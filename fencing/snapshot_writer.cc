@@ -281,7 +281,7 @@ void enqueue(const std::shared_ptr<State>& state, std::shared_ptr<Waiter> waiter
 
 void refuse_as_closed(Waiter& waiter) {
   waiter.outcome = WriteOutcome{WriteStatus::closed};
-  waiter.outcome->text = "the partition is being given away";
+  waiter.outcome->text = "the partition is being revoked";
   --waiter.turn->left;
 }
 

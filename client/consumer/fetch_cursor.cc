@@ -128,7 +128,7 @@ std::optional<int> validation_version(const Connection& broker) {
 
 Error left_out_of(const std::string& api, const TopicPartition& partition) {
   return Error{ErrorKind::malformed,
-               "the answer to " + api + " does not hold " + to_string(partition)};
+               "the response to " + api + " does not include " + to_string(partition)};
 }
 
 }  // namespace fencepost::client

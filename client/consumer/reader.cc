@@ -44,7 +44,7 @@ Task<ListedOffset> list_offset(ClusterClient& cluster, TopicPartition partition,
     }
   }
   co_return Error{ErrorKind::malformed,
-                  "the answer to ListOffsets does not hold " + to_string(partition)};
+                  "the ListOffsets response does not include " + to_string(partition)};
 }
 
 Task<std::int64_t> list_offset_within(ClusterClient& cluster, TopicPartition partition,
@@ -84,8 +84,8 @@ std::string to_string(const Truncation& truncation) {
   return "it was read up to offset " + std::to_string(truncation.position) + " in leader epoch " +
          std::to_string(truncation.leader_epoch) +
          (truncation.end_offset.has_value()
-              ? ", the log parts from that at " + std::to_string(*truncation.end_offset)
-              : ", which the log does not know");
+              ? ", but the log diverges at " + std::to_string(*truncation.end_offset)
+              : ", an epoch that the leader's log does not have");
 }
 
 Task<Fetched> fetch(ClusterClient& cluster, TopicPartition partition, std::int64_t offset,

@@ -66,7 +66,7 @@ Result<VisibleBatches> visible_batches(const protocol::FetchResponse::PartitionD
       protocol::open_batches(answer.records->bytes);
   if (!batches) return with_format_advice(fetch_offset, batches.error());
   if (batches->empty())
-    return Error{ErrorKind::malformed, "the answer ends within its first batch"};
+    return Error{ErrorKind::malformed, "the Fetch response ends in the middle of its first batch"};
 
   const bool is_committed_only = isolation_level == IsolationLevel::read_committed;
   AbortedTransactions aborted(

@@ -121,7 +121,9 @@ Result<void> Connection::State::enqueue(std::shared_ptr<Exchange> exchange, Fram
 
 // Gives the frame to the oldest request in flight: a broker answers in order.
 Result<void> Connection::State::take_answer(SharedBytes frame) {
-  if (in_flight.empty()) return Error{ErrorKind::malformed, "an answer that nobody asked for"};
+  if (in_flight.empty())
+    return Error{ErrorKind::malformed,
+                 "the broker sent a response although no request was pending"};
   Exchange& oldest = *in_flight.front();
   const std::string expected = request_name(oldest.key, oldest.version);
   const protocol::Api* api = protocol::find_api(oldest.key);
@@ -129,13 +131,13 @@ Result<void> Connection::State::take_answer(SharedBytes frame) {
   protocol::Reader reader(frame);
   protocol::ResponseHeader header;
   if (!protocol::Codec<protocol::ResponseHeader>::decode(reader, header_version, header))
-    return Error{ErrorKind::malformed, "the header of the answer to " + expected +
+    return Error{ErrorKind::malformed, "the header of the response to " + expected +
                                            " cannot be read: " + to_string(reader.error())};
   if (header.correlation_id != oldest.correlation_id)
-    return Error{ErrorKind::malformed, "an answer with correlation id " +
-                                           std::to_string(header.correlation_id) + " where " +
-                                           std::to_string(oldest.correlation_id) + " was due (" +
-                                           expected + ")"};
+    return Error{ErrorKind::malformed, "the response has correlation id " +
+                                           std::to_string(header.correlation_id) + " instead of " +
+                                           std::to_string(oldest.correlation_id) + " (" + expected +
+                                           ")"};
   has_answered = has_answered || !needs_no_user(oldest.key);
   oldest.finish(frame.slice(reader.offset(), reader.remaining()));
   in_flight.pop_front();
@@ -152,7 +154,7 @@ void Connection::State::end(const std::string& reason) {
   for (const auto& exchange : std::exchange(in_flight, {}))
     exchange->finish(
         Error{ErrorKind::unknown_outcome, request_name(exchange->key, exchange->version) + " to " +
-                                              address + " has no answer: " + reason});
+                                              address + " got no response: " + reason});
   for (const auto& exchange : std::exchange(outgoing, {}))
     exchange->finish(Error{ErrorKind::closed, request_name(exchange->key, exchange->version) +
                                                   " was not sent to " + address + ": " + reason});
@@ -272,9 +274,9 @@ Task<std::shared_ptr<Connection>> Connection::open_interruptibly(Transport& tran
   const bool is_done = co_await wait_until(connecting->done, clock, deadline);
   if (!is_done)
     co_return Error{ErrorKind::cannot_connect,
-                    "cannot connect to " + address + ": no answer in " +
+                    "cannot connect to " + address + ": timed out after " +
                         std::to_string(to_milliseconds(options.request_timeout)) +
-                        " ms; check the address, and what may drop packets on the way"};
+                        " ms; check the address, and any firewall on the way"};
   if (!connecting->channel.has_value())
     co_return Error{ErrorKind::closed, "the attempt to connect to " + address + " was interrupted"};
   if (!connecting->channel->ok()) co_return connecting->channel->error();
@@ -354,7 +356,7 @@ Task<void> Connection::negotiate() {
     }
     if (response->error_code != ErrorCode::none)
       co_return Error{ErrorKind::cannot_connect,
-                      "ApiVersions is answered with " + to_string(response->error_code)};
+                      "ApiVersions failed with " + to_string(response->error_code)};
     hold_back(milliseconds(response->throttle_time_ms));
     co_return Result<void>();
   }
@@ -378,7 +380,7 @@ Task<SharedBytes> Connection::exchange(ApiKey key, int version, Frame body, Call
   }
   if (!waiting->done.is_set()) {
     state->is_late = true;
-    state->end("nothing came within " + std::to_string(to_milliseconds(timeout)) + " ms");
+    state->end("the request timed out after " + std::to_string(to_milliseconds(timeout)) + " ms");
   }
   CHECK(waiting->outcome.has_value());
   co_return std::move(*waiting->outcome);
@@ -418,7 +420,7 @@ Error Connection::not_sent(ApiKey key, int version, const Error& error) const {
 
 Error Connection::refuse_answer(ApiKey key, int version, const Error& error) {
   Error refusal = error;
-  refusal.text = "the answer of " + address() + " to " + request_name(key, version) +
+  refusal.text = "the response of " + address() + " to " + request_name(key, version) +
                  " cannot be read: " + error.text;
   close();
   return refusal;

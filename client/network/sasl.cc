@@ -44,13 +44,13 @@ Task<void> shake_hands(Connection& connection, std::string mechanism) {
   if (!response) co_return refusal(connection, response.error().text, ErrorKind::cannot_connect);
   if (response->error_code == ErrorCode::none) co_return Result<void>();
   if (response->error_code == ErrorCode::unsupported_sasl_mechanism)
-    co_return refusal(connection, "it does not offer " + mechanism + ", but " +
+    co_return refusal(connection, "it does not offer " + mechanism + ", only " +
                                       join(response->mechanisms, ", ") + "; check sasl.mechanism");
   // As of a listener that asks nobody who he is.
-  co_return refusal(connection,
-                    "SaslHandshake is answered with " + to_string(response->error_code) +
-                        "; check security.protocol",
-                    ErrorKind::cannot_connect);
+  co_return refusal(
+      connection,
+      "SaslHandshake failed with " + to_string(response->error_code) + "; check security.protocol",
+      ErrorKind::cannot_connect);
 }
 
 // RFC 7628, section 3.1.
@@ -81,9 +81,8 @@ Result<SharedBytes> SaslClient::start() {
   }
   scram_ = protocol::sasl::find_scram_mechanism(options_.mechanism);
   if (!scram_)
-    return invalid_argument(
-        "the SASL mechanism '" + options_.mechanism +
-        "' is not known; it can be PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER");
+    return invalid_argument("the SASL mechanism '" + options_.mechanism +
+                            "' is unknown; use PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER");
   first_ = protocol::sasl::make_client_first(
       options_.username, options_.nonce.empty() ? random_nonce() : options_.nonce);
   for (const auto& [name, value] : options_.extensions)
@@ -106,14 +105,17 @@ Result<std::optional<SharedBytes>> SaslClient::take_server_first(std::string_vie
   const bool is_ours =
       message->nonce.starts_with(first_.nonce) && message->nonce.size() > first_.nonce.size();
   if (!is_ours)
-    return Error{ErrorKind::malformed, "the broker's nonce does not extend ours", 0, {}};
+    return Error{ErrorKind::malformed,
+                 "the broker's SCRAM nonce does not start with the client's nonce",
+                 0,
+                 {}};
   const bool is_sound = message->iterations >= protocol::sasl::scram_iterations_min &&
                         message->iterations <= iterations_max;
   if (!is_sound)
     return Error{ErrorKind::malformed,
                  "the broker asks for " + std::to_string(message->iterations) +
-                     " iterations; possible are " +
-                     std::to_string(protocol::sasl::scram_iterations_min) + " to " +
+                     " iterations; the count must be between " +
+                     std::to_string(protocol::sasl::scram_iterations_min) + " and " +
                      std::to_string(iterations_max),
                  0,
                  {}};
@@ -133,11 +135,12 @@ Result<std::optional<SharedBytes>> SaslClient::take_server_final(std::string_vie
   const Result<ScramServerFinal> message = protocol::sasl::parse_server_final(challenge);
   if (!message) return message.error();
   if (!message->error.empty())
-    return Error{ErrorKind::malformed, "the broker says " + message->error, 0, {}};
+    return Error{ErrorKind::malformed, "the broker reports " + message->error, 0, {}};
   if (!protocol::sasl::is_equal_in_constant_time(message->signature.view(),
                                                  expected_signature_.view()))
     return Error{ErrorKind::malformed,
-                 "the broker does not know the password: this may be somebody else's broker",
+                 "the broker's SCRAM signature is wrong, so it does not know the password; check "
+                 "that this is the right broker",
                  0,
                  {}};
   return std::optional<SharedBytes>();

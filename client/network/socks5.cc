@@ -29,15 +29,15 @@ std::string reply_text(std::uint8_t code) {
   constexpr std::array<const char*, 9> texts{
       "succeeded",
       "failed",
-      "does not allow it",
+      "does not allow this connection",
       "cannot reach the network",
       "cannot reach the host",
-      "was refused the connection",
-      "had no answer in time",
-      "cannot do that",
-      "does not know this kind of address",
+      "reports that the host refused the connection",
+      "timed out while connecting to the host",
+      "does not support the CONNECT command",
+      "does not support this address type",
   };
-  return code < texts.size() ? texts[code] : "answers with code " + std::to_string(code);
+  return code < texts.size() ? texts[code] : "responded with code " + std::to_string(code);
 }
 
 Task<void> write_all(asio::ip::tcp::socket& socket, std::vector<std::uint8_t> bytes) {
@@ -53,7 +53,7 @@ Task<std::vector<std::uint8_t>> read_exactly(asio::ip::tcp::socket& socket, std:
   asio::error_code failure;
   co_await asio::async_read(socket, asio::buffer(bytes),
                             asio::redirect_error(asio::use_awaitable, failure));
-  if (failure) co_return refused("ended the connection");
+  if (failure) co_return refused("closed the connection");
   co_return bytes;
 }
 
@@ -65,7 +65,7 @@ Task<void> skip_address(asio::ip::tcp::socket& socket, std::uint8_t kind) {
     if (!length) co_return length.error();
     size = length->front();
   } else if (kind != address_v4 && kind != address_v6) {
-    co_return refused("answers with an unknown kind of address");
+    co_return refused("responded with an unknown address type");
   }
   Result<std::vector<std::uint8_t>> rest = co_await read_exactly(socket, size + 2);
   if (!rest) co_return rest.error();
@@ -75,14 +75,15 @@ Task<void> skip_address(asio::ip::tcp::socket& socket, std::uint8_t kind) {
 }  // namespace
 
 Task<void> ask_proxy(asio::ip::tcp::socket& socket, std::string host, int port) {
-  if (host.size() > 255) co_return refused("takes no host name above 255 bytes");
+  if (host.size() > 255) co_return refused("accepts no host name longer than 255 bytes");
   std::vector<std::uint8_t> greeting{version, 1, without_authentication};
   Result<void> written = co_await write_all(socket, std::move(greeting));
   if (!written) co_return written.error();
   Result<std::vector<std::uint8_t>> chosen = co_await read_exactly(socket, 2);
   if (!chosen) co_return chosen.error();
-  if (chosen->at(0) != version) co_return refused("speaks another protocol");
-  if (chosen->at(1) != without_authentication) co_return refused("asks for a user");
+  if (chosen->at(0) != version) co_return refused("does not speak SOCKS5");
+  if (chosen->at(1) != without_authentication)
+    co_return refused("requires authentication, which this client does not support");
 
   std::vector<std::uint8_t> request{version, command_connect, 0, address_name,
                                     static_cast<std::uint8_t>(host.size())};

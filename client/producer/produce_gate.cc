@@ -77,7 +77,7 @@ asio::awaitable<void> ProducePipeline::await_markers(std::shared_ptr<ProducePipe
         backoff.after(ErrorCode::concurrent_transactions, self->cluster_.clock().now());
     if (!again.has_value()) break;
     self->warn_of_retry(backoff, "the next transaction", *self->session_->transactional_id(),
-                        "the markers of the last one are not written yet");
+                        "the markers of the previous transaction are not written yet");
     co_await self->cluster_.clock().sleep_until(*again);
   }
   self->is_asking_ = false;

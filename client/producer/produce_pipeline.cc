@@ -323,7 +323,7 @@ asio::awaitable<void> ProducePipeline::send(std::shared_ptr<ProducePipeline> sel
     else
       self->settle(*queue, batch,
                    Error{ErrorKind::malformed,
-                         "the answer to Produce does not hold " + to_string(queue->partition)});
+                         "the Produce response does not include " + to_string(queue->partition)});
   }
   self->changed_.set();
   self->pump();

@@ -31,7 +31,7 @@ std::string_view explanation(ErrorCode code) {
     case ErrorCode::inconsistent_group_protocol:
       return "the group's members use another protocol";
     case ErrorCode::group_id_not_found:
-      return "there is no such group, or it is of the other protocol";
+      return "the group does not exist, or uses the other group protocol";
     case ErrorCode::producer_fenced:
     case ErrorCode::invalid_producer_epoch:
       return "a newer producer has this transactional.id, or the transaction outlived "
@@ -41,13 +41,13 @@ std::string_view explanation(ErrorCode code) {
     case ErrorCode::group_max_size_reached:
       return "the group is full, see the brokers' group.max.size";
     case ErrorCode::message_too_large:
-      return "it is above the topic's max.message.bytes";
+      return "the batch is larger than the topic's max.message.bytes";
     case ErrorCode::invalid_record:
-      return "the topic does not take it; a compacted one wants a key";
+      return "the topic rejects the record; a compacted topic needs a key";
     case ErrorCode::unsupported_version:
-      return "the broker is too old for it, or a feature is off";
+      return "the broker is too old for this request, or a feature is disabled";
     case ErrorCode::unknown_server_error:
-      return "the broker's log says more";
+      return "see the broker's log for the cause";
     default:
       return {};
   }

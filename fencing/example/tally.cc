@@ -48,7 +48,8 @@ std::optional<Tally> parse_tally(std::string_view text) {
 
 NewState fold_tally(KeyState state, const InputRecord& record) {
   const std::optional<Tally> tally = state ? parse_tally(*state) : Tally();
-  if (!tally) throw std::invalid_argument("the state of its key is not a tally");
+  if (!tally)
+    throw std::invalid_argument("the stored state of the record's key is not a valid tally");
   // The Processor skips repeated records, so the tally's own position is left out.
   return to_string(fold({tally->count, tally->sum},
                         {record.offset, record.value.value_or(""), record.leader_epoch}));

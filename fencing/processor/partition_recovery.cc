@@ -162,7 +162,7 @@ Result<void> PartitionRecovery::adopt_headerless(bool is_input_recreated) {
     return malformed(
         "the value of key " + escape_controls(*key) + " in " + to_string(options_.owner.snapshots) +
         (options_.source_in_value
-             ? " was written by no worker"
+             ? " was not written by a Processor"
              : " has no fencepost.input header; set source_in_value to read such snapshots"));
   } catch (...) {
     return malformed("source_in_value failed: " + current_exception_text());

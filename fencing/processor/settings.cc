@@ -139,7 +139,8 @@ Result<void> check_options(const ProcessorOptions& options) {
   if (options.input.empty() || options.snapshots.empty())
     return invalid_argument("a Processor needs an input topic and a snapshot topic");
   if (options.dead_letters.empty() == (options.on_bad_record == BadRecordPolicy::dead_letter))
-    return invalid_argument("a dead-letter topic and the policy dead_letter need each other");
+    return invalid_argument(
+        "set a dead-letter topic and the policy dead_letter together, or neither");
   if (options.dead_letters == options.input || options.dead_letters == options.snapshots)
     return invalid_argument("the dead-letter topic cannot be the input or the snapshot topic");
   if (options.recovery_timeout && *options.recovery_timeout <= Duration())

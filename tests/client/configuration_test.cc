@@ -213,7 +213,8 @@ TEST_CASE("A producer is configured by Kafka's names", "[client]") {
   CHECK(problem("compression.type=brotli") ==
         "compression.type has to be none, gzip, snappy, lz4 or zstd, not 'brotli'");
   REQUIRE(configuration.set("batch.size=6000").ok());
-  CHECK(configuration.producer().error().text == "batch.size is above buffer.memory");
+  CHECK(configuration.producer().error().text ==
+        "batch.size must not be larger than buffer.memory");
 }
 
 TEST_CASE("Bootstrap servers are read in the forms of Java's client and librdkafka", "[client]") {

@@ -128,7 +128,8 @@ TEST_CASE("A request without an answer in time has an unknown outcome", "[client
   const auto behind = world.start(connection->call(heartbeat(2)));
   const auto result = world.finish(waiting);
   CHECK(result.error().kind == ErrorKind::unknown_outcome);
-  CHECK(result.error().text == "Heartbeat v4 to b:1 has no answer: nothing came within 7000 ms");
+  CHECK(result.error().text ==
+        "Heartbeat v4 to b:1 got no response: the request timed out after 7000 ms");
   CHECK(world.clock.now() - begin == std::chrono::seconds(7));
   CHECK_FALSE(connection->is_open());
   CHECK(world.finish(behind).error().kind == ErrorKind::unknown_outcome);
@@ -206,7 +207,7 @@ TEST_CASE("An answer whose body is garbage is malformed and ends the connection"
   const auto connection = world.connect();
   const auto result = world.run(connection->call(heartbeat(1)));
   CHECK(result.error().kind == ErrorKind::malformed);
-  CHECK(result.error().text.find("the answer of b:1 to Heartbeat v4") == 0);
+  CHECK(result.error().text.find("the response of b:1 to Heartbeat v4") == 0);
   CHECK_FALSE(connection->is_open());
 }
 

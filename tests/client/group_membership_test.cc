@@ -419,8 +419,8 @@ TEST_CASE("A member of the other protocol than its group's is refused, and asks 
   REQUIRE_FALSE(ended.ok());
   CHECK(ended.error().kind == ErrorKind::refused);
   CHECK(ended.error().text ==
-        "ConsumerGroupHeartbeat of group g is answered with GROUP_ID_NOT_FOUND (there is no such "
-        "group, or it is of the other protocol)");
+        "ConsumerGroupHeartbeat of group g is answered with GROUP_ID_NOT_FOUND (the group does not "
+        "exist, or uses the other group protocol)");
   classic.stop_and_wait();
 }
 

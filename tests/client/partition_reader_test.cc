@@ -213,7 +213,7 @@ TEST_CASE("A position behind the end of its epoch is reported as truncated until
     CHECK(fetched.position == 5);
     REQUIRE(fetched.truncation == Truncation{5, 1, 4, 0});
     CHECK(to_string(*fetched.truncation) ==
-          "it was read up to offset 5 in leader epoch 1, the log parts from that at 4");
+          "it was read up to offset 5 in leader epoch 1, but the log diverges at 4");
   }
   CHECK(world.validations.size() == 1);
   CHECK(world.requests.empty());

@@ -151,7 +151,7 @@ TEST_CASE("What a proxy refuses is an error that names broker and proxy", "[clie
   CHECK(answer.error().kind == ErrorKind::cannot_connect);
   CHECK(answer.error().text ==
         "cannot connect to 127.0.0.1:9092 through 127.0.0.1:" + std::to_string(world.port()) +
-            ": the SOCKS5 proxy was refused the connection");
+            ": the SOCKS5 proxy reports that the host refused the connection");
 }
 
 TEST_CASE("A proxy that says nothing is given up", "[client]") {
@@ -163,7 +163,7 @@ TEST_CASE("A proxy that says nothing is given up", "[client]") {
   REQUIRE_FALSE(answer.ok());
   CHECK(answer.error().kind == ErrorKind::cannot_connect);
   CHECK(answer.error().text == "cannot connect to 127.0.0.1:9092 through 127.0.0.1:" +
-                                   std::to_string(world.port()) + ": no answer in time");
+                                   std::to_string(world.port()) + ": timed out");
 }
 
 TEST_CASE("Frames travel over TCP behind their length, all pieces in one", "[client]") {

@@ -102,7 +102,7 @@ TEST_CASE("Who says nothing to TLS is given up", "[client][tls]") {
   REQUIRE(place->has_value());
   CHECK((*place)->error().kind == ErrorKind::cannot_connect);
   CHECK((*place)->error().text == "cannot connect to 127.0.0.1:" + std::to_string(port) +
-                                      ": establishing TLS: no answer in time; check "
+                                      ": establishing TLS: timed out; check "
                                       "security.protocol");
 }
 

@@ -370,8 +370,8 @@ TEST_CASE("A batch that is too large is the transaction's end and not the produc
   const ProducerOutcome outcome = world.run(producer->commit());
   CHECK(outcome.verdict == Verdict::refused);
   CHECK(outcome.text ==
-        "Produce to state-0 by t is answered with MESSAGE_TOO_LARGE (it is above the topic's "
-        "max.message.bytes)");
+        "Produce to state-0 by t is answered with MESSAGE_TOO_LARGE (the batch is larger than the "
+        "topic's max.message.bytes)");
   REQUIRE(world.run(producer->abort()).ok());
   CHECK(world.run(producer->flush()).ok());
   REQUIRE(world.write(*producer, "k0").ok());
@@ -422,7 +422,9 @@ TEST_CASE("A record outside of a transaction is refused, and gets into none",
   producer->append(state_0, record("late", "v"));
   const ProducerOutcome refused = world.run(producer->begin());
   CHECK(refused.verdict == Verdict::refused);
-  CHECK(refused.text == "append() outside of a transaction: the record is in none");
+  CHECK(refused.text ==
+        "append() was called outside of a transaction, so the record was not sent; call begin() "
+        "first");
   CHECK_FALSE(producer->is_in_transaction());
   REQUIRE(world.write(*producer, "k1").ok());
   world.world->settle();

@@ -287,7 +287,7 @@ TEST_CASE("An owner that is released while it takes over does not become one", "
   const Result<TakenOver> taken = world.finish(taking);
   REQUIRE_FALSE(taken.ok());
   CHECK(taken.error().kind == ErrorKind::closed);
-  CHECK(taken.error().text == "state-0 was given up before it was taken over");
+  CHECK(taken.error().text == "state-0 was revoked before its takeover finished");
   CHECK(world.finish(releasing).ok());
   CHECK(world.run(released->take_over()).error().kind == ErrorKind::closed);
 }

@@ -281,8 +281,9 @@ TEST_CASE("A re-read that fails does not hide the stall", "[fencing]") {
   };
   const Error error = world.recover().error();
   CHECK(error.kind == ErrorKind::stalled);
-  CHECK(error.text.find("stopped at offset 0 of 3 without progress for 180 s: the leader cannot "
-                        "be asked") != std::string::npos);
+  CHECK(error.text.find(
+            "stopped at offset 0 of 3 without progress for 180 s: the leader cannot be queried") !=
+        std::string::npos);
 }
 
 TEST_CASE("A target above the last stable offset is warned of, once", "[fencing]") {

@@ -431,7 +431,8 @@ TEST_CASE("A worker ends with the name of a key that no worker has written", "[f
   Process one(world, "one", GroupProtocol::eager);
   world.wait(10);
   REQUIRE(one.running->has_value());
-  CHECK((*one.running)->error().text == "the value of key a in state-0 was written by no worker");
+  CHECK((*one.running)->error().text ==
+        "the value of key a in state-0 was not written by a Processor");
 }
 
 TEST_CASE("A worker that may not end its transaction ends, and the coordinator does it",

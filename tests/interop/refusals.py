@@ -142,9 +142,9 @@ def silence(world):
         listener.bind(("127.0.0.1", 0))
         listener.listen(64)
         where = "127.0.0.1:%d" % listener.getsockname()[1]
-        world.all_say(3, f"cannot agree on versions with {where}: .*nothing came within "
+        world.all_say(3, f"cannot agree on versions with {where}: .*the request timed out after "
                          f"{TIMEOUT}000 ms; check that it is a broker", where)
-        world.all_say(3, f"cannot connect to {where}: no answer in {TIMEOUT}000 ms; check the "
+        world.all_say(3, f"cannot connect to {where}: timed out after {TIMEOUT}000 ms; check the "
                          "address", where, "-X", "security.protocol=SSL")
 
 

@@ -140,8 +140,9 @@ TEST_CASE("A write before the first join fails loudly, and no negative generatio
   world.take_over(owner);
   const WriteOutcome early = world.write(owner, "k0", "early");
   CHECK(early.status == WriteStatus::unknown_generation);
-  CHECK(early.text == "the member of group " + world.group +
-                          " has no generation: it has not joined, or was thrown out");
+  CHECK(early.text ==
+        "the member of group " + world.group +
+            " has no generation: it has not joined yet, or was removed from the group");
   REQUIRE(process.join(3));
   CHECK(world.write(owner, "k0", "v").ok());
   process.stop();

@@ -118,8 +118,9 @@ TEST_CASE("A diagnosis that cannot be made does not mask the stall", "[claims]")
   const Result<Recovery> stalled = world.finish(recovering);
   REQUIRE_FALSE(stalled.ok());
   CHECK(stalled.error().kind == ErrorKind::stalled);
-  CHECK(stalled.error().text.find("stopped at offset 0 of 3 without progress for 2 s: the leader "
-                                  "cannot be asked") != std::string::npos);
+  CHECK(stalled.error().text.find(
+            "stopped at offset 0 of 3 without progress for 2 s: the leader cannot be queried") !=
+        std::string::npos);
   REQUIRE(world.run(world.open->abort()).ok());
 }
 
