@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "protocol/base/text.h"
+#include "tools/scenario/parse/indentation.h"
 #include "tools/scenario/parse/parser_parts.h"
 #include "tools/scenario/parse/values.h"
 #include "tools/scenario/parse/words.h"
@@ -12,17 +13,12 @@ namespace fencepost::scenario {
 
 namespace {
 
-// yaml-cpp rejects some tabs under another name, and reads others as a different structure.
-void name_indenting_tab(std::string_view text, std::vector<Mistake>& mistakes) {
-  for (int number = 1; !text.empty(); ++number) {
-    const std::string_view line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
-    const std::size_t content = line.find_first_not_of(" \t\r-");
-    const std::size_t tab = line.find('\t');
-    if (content == std::string_view::npos || line[content] == '#' || tab > content) continue;
-    return mistakes.push_back({{number, static_cast<int>(tab) + 1},
-                               "this line is indented with a tab; indent with spaces, not tabs"});
-  }
+// A step's key that has lost all its indentation is valid YAML.
+void name_outdented_keys(const Node& root, Mistakes& mistakes) {
+  for (const Node::Entry& entry : root.entries)
+    if (is_key_of_step(entry.key))
+      mistakes.add(entry.place,
+                   "wrong indentation: '" + entry.key + "' belongs to a step, so indent it");
 }
 
 }  // namespace
@@ -65,28 +61,41 @@ std::vector<std::string> Mistakes::texts_of(const Node& node, const std::string&
   return texts;
 }
 
+bool is_key_of_step(const std::string& key) {
+  if (std::ranges::count(scenario_keys(), key) != 0) return false;
+  const std::size_t dot = key.find('.');
+  return std::ranges::count(step_options(), key, &StepOption::name) != 0 ||
+         (dot != std::string::npos && find_actor_verb(key.substr(dot + 1)) != nullptr);
+}
+
+ParsedScenario parse_scenario_tree(const std::string& file, const Node& root) {
+  ParsedScenario parsed;
+  parsed.scenario.file = file;
+  Mistakes mistakes;
+  if (!root.is_map()) {
+    mistakes.add(root.place, "a scenario is a map with title, topics and steps");
+  } else {
+    parse_header(root, parsed.scenario, mistakes);
+    name_outdented_keys(root, mistakes);
+    const Node* steps = root.find("steps");
+    if (steps == nullptr) mistakes.add(root.place, "a scenario needs 'steps'");
+    if (steps != nullptr) parse_steps(*steps, parsed.scenario, mistakes);
+    check_steps(parsed.scenario, mistakes);
+    parse_relays(root, parsed.scenario, mistakes);
+  }
+  std::vector<Mistake>& all = parsed.mistakes = std::move(mistakes.list());
+  std::sort(all.begin(), all.end());
+  all.erase(std::unique(all.begin(), all.end()), all.end());  // of repeated steps
+  return parsed;
+}
+
 ParsedScenario parse_scenario(const std::string& file, const std::string& text) {
   ParsedScenario parsed;
   parsed.scenario.file = file;
   const Node root = parse_document(text, parsed.mistakes);
-  if (parsed.mistakes.empty()) {
-    Mistakes mistakes;
-    if (!root.is_map()) {
-      mistakes.add(root.place, "a scenario is a map with title, topics and steps");
-    } else {
-      parse_header(root, parsed.scenario, mistakes);
-      const Node* steps = root.find("steps");
-      if (steps == nullptr) mistakes.add(root.place, "a scenario needs 'steps'");
-      if (steps != nullptr) parse_steps(*steps, parsed.scenario, mistakes);
-      check_steps(parsed.scenario, mistakes);
-      parse_relays(root, parsed.scenario, mistakes);
-    }
-    parsed.mistakes = std::move(mistakes.list());
-  }
-  std::vector<Mistake>& all = parsed.mistakes;
-  if (!all.empty()) name_indenting_tab(text, all);
-  std::sort(all.begin(), all.end());
-  all.erase(std::unique(all.begin(), all.end()), all.end());  // of repeated steps
+  if (parsed.mistakes.empty()) parsed = parse_scenario_tree(file, root);
+  name_wrong_indentation(text, parsed.mistakes);
+  std::sort(parsed.mistakes.begin(), parsed.mistakes.end());
   return parsed;
 }
 

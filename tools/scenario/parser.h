@@ -17,6 +17,11 @@ struct ParsedScenario {
 
 // `file` is the name that messages show.
 ParsedScenario parse_scenario(const std::string& file, const std::string& text);
+// The same for a text that parse_document() has read.
+ParsedScenario parse_scenario_tree(const std::string& file, const Node& root);
+
+// Returns true for a key such as `require` or `P.produce`, which is valid only inside a step.
+bool is_key_of_step(const std::string& key);
 
 // "file:line:column: text".
 std::string to_string(const std::string& file, const Mistake& mistake);

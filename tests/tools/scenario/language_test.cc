@@ -46,6 +46,25 @@ TEST_CASE("A tab is named with its line, wherever it is in the indentation", "[t
         "f:6:" + std::to_string(indent.find('\t') + 1) + ": this line is indented with a tab"));
 }
 
+TEST_CASE("Wrong indentation is named with the line to follow", "[tools][language]") {
+  CHECK(contains(errors_of("  - R.read: a-0\n- R.read: a-0\n"),
+                 "f:6:1: wrong indentation: indent this line by 2 spaces instead of 0"));
+  CHECK(
+      contains(errors_of("  - R.read: a-0\n   expect: NONE\n"), "line up with the key in line 5"));
+  CHECK_FALSE(contains(
+      errors_of("  - note: |\n      - a: b\n       c: d\n  - R.red: {from:\n a-0}"), "indent"));
+}
+
+TEST_CASE("acks can be all, and a binary record can be expected as written", "[tools][language]") {
+  CHECK(is_green("", R"(
+  - P.produce: {to: a-0, key: "\0\0", value: "\x01", acks: all}
+  - R.read: a-0
+    expect: {records: ["\0\0=\x01"], state: {"\0\0": "\x01"}}
+  - R.read: a-0
+    expect: {records: [0x0000=0x01]}
+)"));
+}
+
 TEST_CASE("Blocks nest, count and belong to variants", "[tools][language]") {
   CHECK(is_green("variants: [{name: replicas}, {name: value}]\n", R"(
   - only: replicas

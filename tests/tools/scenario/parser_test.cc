@@ -99,7 +99,7 @@ TEST_CASE("Hold is an option beside a verb and a verb of its own", "[tools][scen
 TEST_CASE("Bad YAML is reported with its place", "[tools][scenario]") {
   CHECK(contains(mistakes_in("title: t\nsteps: [a, b\n"), "x.yaml:3:1: not valid YAML"));
   CHECK(contains(mistakes_in("title: t\nquestion: caf\xe9?\n"),
-                 "x.yaml:2:14: this letter is not UTF-8"));
+                 "x.yaml:2:14: this character is not UTF-8"));
   CHECK(contains(mistakes_in(""), "x.yaml:1:1: the file is empty"));
   CHECK(contains(mistakes_in("- a\n"), "a scenario is a map"));
   CHECK(contains(mistakes_in("title: a\ntitle: b\nsteps: []\n"), "x.yaml:2:1: 'title' is given"));
@@ -290,7 +290,7 @@ TEST_CASE("A property of snapshots is refused where no topic holds any", "[tools
                        "\nsteps: [{note: x}]\n");
   };
   CHECK(mistakes("{}", "finally: newest_snapshot_survives") ==
-        "x.yaml:3:10: 'newest_snapshot_survives' looks at topics with cleanup.policy: compact, and "
+        "x.yaml:3:10: 'newest_snapshot_survives' checks topics with cleanup.policy: compact, and "
         "there is none\n");
   CHECK(contains(mistakes("{}", "always: committed_offsets_never_lead_snapshots"), "x.yaml:3:9:"));
   CHECK(mistakes("{cleanup.policy: compact}", "finally: newest_snapshot_survives").empty());
@@ -319,13 +319,13 @@ TEST_CASE("An expectation that would never be compared is reported", "[tools][sc
   const std::string write = "  - P.produce: {to: in-0, key: a, value: b}\n";
   const std::string held = write + "    hold: late\n    expect: INVALID_TXN_STATE\n";
   CHECK(mistakes_in_steps(held) ==
-        "x.yaml:6:13: nobody releases or awaits 'late', so that its answer is never seen\n");
+        "x.yaml:6:13: nobody releases or awaits 'late', so its result is never checked\n");
   CHECK(mistakes_in_steps(held + "  - release: late\n").empty());
   CHECK(mistakes_in_steps(held + "  - release: late\n    expect: NONE\n") ==
         "x.yaml:8:13: the answer of 'late' is expected in line 6 already\n");
   CHECK(contains(mistakes_in_steps("  - hold: {api: Produce, as: x}\n" + write +
                                    "  - release: x\n    expect: NONE\n"),
-                 "x.yaml:7:13: 'x' is held in the cluster"));
+                 "x.yaml:7:13: 'x' is a hold rule"));
 }
 
 TEST_CASE("A name is given once in a variant", "[tools][scenario]") {
@@ -351,9 +351,9 @@ TEST_CASE("What is released or awaited once more is reported", "[tools][scenario
   const std::string write = "  - P.produce: {to: in-0, key: a, value: b}\n";
   const std::string release = "  - release: x\n";
   CHECK(mistakes_in_steps(write + "    hold: x\n" + release + release) ==
-        "x.yaml:7:5: 'x' has come to its end in line 6\n");
+        "x.yaml:7:5: 'x' was already released or awaited in line 6\n");
   CHECK(contains(mistakes_in_steps(write + "    as: x\n  - await: x\n  - await: x\n"),
-                 "'x' has come to its end"));
+                 "'x' was already released or awaited"));
 }
 
 TEST_CASE("A topic that is there already keeps its partitions", "[tools][scenario]") {
@@ -374,11 +374,10 @@ TEST_CASE("A budget of crashes that can never come is reported", "[tools][scenar
 
 TEST_CASE("What a step cannot heed is reported", "[tools][scenario]") {
   const std::string crash = "  - P.read: in-0\n  - P.crash:\n    ";
-  CHECK(
-      contains(mistakes_in_steps(crash + "expect: PRODUCER_FENCED\n"), "has no answer to expect"));
-  CHECK(contains(mistakes_in_steps(crash + "as: x\n"), "'as' stands beside"));
+  CHECK(contains(mistakes_in_steps(crash + "expect: PRODUCER_FENCED\n"), "has no result"));
+  CHECK(contains(mistakes_in_steps(crash + "as: x\n"), "'as' is allowed only"));
   CHECK(contains(mistakes_in_steps("  - clock.advance: 1s\n    retry: false\n"),
-                 "'retry' stands beside"));
+                 "'retry' is allowed only"));
   CHECK(contains(mistakes_in_steps("  - drop: {api: Produce, count: 0}\n"), "'count' must be"));
   CHECK(contains(mistakes_in_steps("  - crash_at: {point: before_markers, skip: -1}\n"),
                  "'skip' must not be negative"));
@@ -393,7 +392,7 @@ TEST_CASE("What only the classic protocol asks a member is refused of the other"
           "[tools][scenario]") {
   const std::string join = "  - C.join: {group: g, topics: in, protocol: consumer, ";
   CHECK(contains(mistakes_in_steps(join + "session_timeout: 10s}\n"),
-                 "x.yaml:4:5: 'session_timeout' is of the classic protocol"));
+                 "x.yaml:4:5: 'session_timeout' applies only to the classic"));
   CHECK(contains(mistakes_in_steps(join + "owned: in-0}\n"), "'owned' is of the classic"));
   CHECK(mistakes_in_steps(join + "rebalance_timeout: 10s}\n").empty());
 }

@@ -128,14 +128,16 @@ class StepChecker {
     if (verb == nullptr) {
       const std::string name = step.arguments.text("name").value_or("");
       if (held_.contains(name))
-        mistakes_.add(step.expect->place,
-                      in_quotes(name) + " is held in the cluster: its sender gets the answer");
+        mistakes_.add(
+            step.expect->place,
+            in_quotes(name) + " is a hold rule; put 'expect' on the step that sent the request");
       return;
     }
     if (step.expect->otherwise) check_outcome(*verb, *step.expect->otherwise);
     for (const auto& [variant, outcome] : step.expect->by_variant) check_outcome(*verb, outcome);
     if (verb->kind == VerbKind::world || verb->kind == VerbKind::actor)
-      mistakes_.add(step.expect->place, in_quotes(verb->name) + " has no answer to expect");
+      mistakes_.add(step.expect->place,
+                    in_quotes(verb->name) + " has no result, so it cannot have 'expect'");
   }
 
   void check_outcome(const VerbSpec& verb, const Outcome& outcome) {
@@ -203,7 +205,7 @@ class StepChecker {
                                     suggestion(name, {held_.begin(), held_.end()}));
     if (!ends(step, name)) return;
     if (const Step* end = earlier(step, ends_[name]))
-      mistakes_.add(step.place, in_quotes(name) + " has come to its end in line " +
+      mistakes_.add(step.place, in_quotes(name) + " was already released or awaited in line " +
                                     std::to_string(end->place.line));
     ends_[name].push_back(&step);
   }
@@ -229,8 +231,8 @@ class StepChecker {
     for (const Variant& variant : scenario_.variants)
       if (step.runs_in(variant.name) && variant.brokers.value_or(scenario_.brokers) > 1)
         return mistakes_.add(step.place,
-                             "with more than one broker at most 14d can pass in a step; make what "
-                             "is waited for shorter by a setting");
+                             "with more than one broker at most 14d can pass in a step; shorten "
+                             "the timeout that you wait for in 'settings'");
   }
 
   // Whether both run in one variant.
@@ -263,7 +265,7 @@ class StepChecker {
     }
     if (!is_ended)
       mistakes_.add(step.expect->place, "nobody releases or awaits " + in_quotes(*name) +
-                                            ", so that its answer is never seen");
+                                            ", so its result is never checked");
   }
 
   // A value that was forgotten would be a tombstone.
@@ -279,8 +281,9 @@ class StepChecker {
     if (step.verb->name == "consume") consumers_.insert(step.actor);
     const bool needs_records = step.verb->name == "transform" || step.arguments.text("offsets");
     if (needs_records && !consumers_.contains(step.actor))
-      mistakes_.add(step.place, in_quotes(step.actor) +
-                                    " has consumed nothing here; an earlier 'consume' has to read");
+      mistakes_.add(step.place,
+                    in_quotes(step.actor) +
+                        " has consumed nothing yet; add a 'consume' step before this one");
     if (step.arguments.integer("max_records").value_or(1) < 1)
       mistakes_.add(step.place, "'max_records' has to be 1 or more");
   }
@@ -293,7 +296,7 @@ class StepChecker {
     if (step.verb->needs == Needs::producer && producers_.count(step.actor) == 0 &&
         !is_told_producer)
       mistakes_.add(step.place, in_quotes(step.actor) + " has no producer id here" +
-                                    "; an earlier init_producer_id has to give it one");
+                                    "; add an init_producer_id step before this one");
     const bool takes_group = step.verb->find_argument("group") != nullptr;
     if (takes_group && !step.arguments.has("group") && groups_.count(step.actor) == 0)
       mistakes_.add(step.place, in_quotes(step.actor) + " has no group here; name it: group: g");
@@ -304,7 +307,8 @@ class StepChecker {
     if (verb == "join" && step.arguments.text("protocol") == "consumer")
       for (const char* name : {"session_timeout", "assignor", "owned"})
         if (step.arguments.has(name))
-          mistakes_.add(step.place, in_quotes(name) + " is of the classic protocol only");
+          mistakes_.add(step.place,
+                        in_quotes(name) + " applies only to the classic group protocol");
     if (verb == "init_producer_id") producers_.insert(step.actor);
     if (takes_group && verb != "delete_groups") groups_.insert(step.actor);
     if (verb == "crash" && !step.actor.empty() && step.only.empty()) {

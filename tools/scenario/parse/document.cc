@@ -11,6 +11,7 @@
 #include <sstream>
 
 #include "protocol/base/utf8.h"
+#include "tools/scenario/parse/indentation.h"
 
 namespace fencepost::scenario {
 
@@ -117,7 +118,7 @@ class TreeBuilder final : public YAML::EventHandler {
       const Node& key = items[i];
       Node& value = items[i + 1];
       if (!key.is_scalar())
-        mistakes_.push_back({key.place, "a key has to be a word"});
+        mistakes_.push_back({key.place, "a key must be plain text, not a list or a map"});
       else if (!seen.insert(key.text).second)
         mistakes_.push_back({key.place, "'" + key.text + "' is given twice"});
       else if (map.merge_keys.contains(i))
@@ -197,7 +198,7 @@ Node parse_document(const std::string& text, std::vector<Mistake>& mistakes) {
     return {};
   }
   if (const std::optional<Place> place = end_of_utf8(text)) {
-    mistakes.push_back({*place, "this letter is not UTF-8; save the file as UTF-8"});
+    mistakes.push_back({*place, "this character is not UTF-8; save the file as UTF-8"});
     return {};
   }
   try {
@@ -206,6 +207,11 @@ Node parse_document(const std::string& text, std::vector<Mistake>& mistakes) {
     const Place place{exception.mark.line + 1, exception.mark.column + 1};
     // yaml-cpp reports its own depth limit as a bad file.
     const bool is_limit = exception.msg == too_large || exception.msg == YAML::ErrorMsg::BAD_FILE;
+    if (const std::optional<Mistake> wrong = wrong_indentation(text);
+        wrong && !is_limit && wrong->place.line <= place.line && whitespace_hint(text).empty()) {
+      mistakes.push_back(*wrong);
+      return {};
+    }
     mistakes.push_back(
         {exception.mark.is_null() ? Place{} : place,
          is_limit ? too_large : "not valid YAML: " + exception.msg + whitespace_hint(text)});

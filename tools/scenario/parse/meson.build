@@ -8,6 +8,7 @@ scenario_sources += files(
   'settings.cc',
   'values.cc',
   'words.cc',
+  'indentation.cc',
   'parse_blocks.cc',
   'parse_relay.cc',
   'parse_teaching.cc',

@@ -237,7 +237,7 @@ class HeaderParser {
       check_property(node.place, name);
       if (looks_at_snapshots(name) && !has_snapshots())
         mistakes_.add(node.place, "'" + name +
-                                      "' looks at topics with cleanup.policy: compact, and there "
+                                      "' checks topics with cleanup.policy: compact, and there "
                                       "is none");
       properties.push_back({node.place, name});
     }

@@ -24,6 +24,12 @@ std::vector<std::string> verb_names(bool of_world) {
   return names;
 }
 
+bool takes_argument(const std::string& step_key, const std::string& name) {
+  const VerbSpec* verb = find_world_verb(step_key);
+  if (verb == nullptr) verb = find_actor_verb(step_key.substr(step_key.find('.') + 1));
+  return verb != nullptr && verb->find_argument(name) != nullptr;
+}
+
 class StepParser {
  public:
   StepParser(const Node& node, const Scenario& scenario, Mistakes& mistakes)
@@ -55,7 +61,11 @@ class StepParser {
         if (is_verb && option_as_verb == nullptr) option_as_verb = &entry;
         continue;
       }
-      if (verb != nullptr)
+      if (verb != nullptr && verb->value.is_null() && takes_argument(verb->key, entry.key))
+        mistakes_.add(entry.place, "wrong indentation: " + in_quotes(entry.key) +
+                                       " is an argument, so indent it further than " +
+                                       in_quotes(verb->key));
+      else if (verb != nullptr)
         mistakes_.add(entry.place, "a step is one verb: " + in_quotes(verb->key) + " or " +
                                        in_quotes(entry.key) +
                                        suggestion(entry.key, option_names()));
@@ -134,6 +144,10 @@ class StepParser {
       set_argument(*spec, entry.value);
       return;
     }
+    if (is_option(entry.key))
+      return mistakes_.add(entry.place, in_quotes(step_.verb->name) + " has no argument " +
+                                            in_quotes(entry.key) +
+                                            "; it is an option, so indent it like the step's verb");
     std::vector<std::string> names;
     for (const ArgumentSpec& it : step_.verb->arguments) names.emplace_back(it.name);
     mistakes_.add(entry.place, in_quotes(step_.verb->name) + " has no argument " +
@@ -174,14 +188,15 @@ class StepParser {
     const bool is_faulty = step_.hold || step_.lose_reply;
     const bool is_sent = step_.verb->kind == VerbKind::wire || step_.verb->name == "relay";
     if (is_faulty && !is_sent)
-      mistakes_.add(step_.place, "only a wire verb can be held or lose its reply");
+      mistakes_.add(step_.place,
+                    "only a step that sends one Kafka request can be held or lose its reply");
     if (step_.hold && step_.lose_reply)
       mistakes_.add(step_.place, "a step is held or loses its reply, not both");
     const bool asks = is_sent || step_.verb->kind == VerbKind::composite;
     if (step_.as && (!asks || step_.hold))
-      mistakes_.add(step_.place, "'as' stands beside an actor's request that is not held");
+      mistakes_.add(step_.place, "'as' is allowed only on an actor's request that is not held");
     if (step_.retry && !asks)
-      mistakes_.add(step_.place, "'retry' stands beside an actor's request");
+      mistakes_.add(step_.place, "'retry' is allowed only on an actor's request");
   }
 
   bool is_variant(const std::string& name) const {

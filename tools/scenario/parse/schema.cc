@@ -36,6 +36,7 @@ Json argument_schema(const ArgumentSpec& spec) {
   const Json partition = {{"type", "string"}, {"pattern", R"(^.+-([0-9]|\$[A-Za-z]+)+$)"}};
   // In a `repeat`, a counter such as $i can stand for a number.
   const Json number = {{"type", Json::array({"integer", "string"})}, {"pattern", R"(\$[A-Za-z])"}};
+  if (spec.name == "acks") return {{"anyOf", Json::array({number, {{"enum", {"all"}}}})}};
   switch (spec.type) {
     case ArgumentType::text:
       return text;

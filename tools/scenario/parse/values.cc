@@ -110,6 +110,7 @@ KeyValue parse_record(std::string_view text) {
 }
 
 Result<ArgumentValue> parse_argument(const ArgumentSpec& spec, const Node& node) {
+  if (spec.name == "acks" && lower_case(node.text) == "all") return ArgumentValue(std::int64_t{-1});
   switch (spec.type) {
     case ArgumentType::text:
     case ArgumentType::nullable_text:

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "protocol/base/utf8.h"
+
 namespace fencepost::scenario {
 
 namespace {
@@ -34,20 +36,30 @@ std::string outcome_of(ErrorKind kind) {
   return {};
 }
 
+// A result shows a binary key or value in hexadecimal. An expectation may have the bytes instead.
+bool is_shown_as(const std::string& expected, const std::string& shown) {
+  const auto hex = [](std::string_view text) { return readable(as_bytes(text)); };
+  if (expected == shown || hex(expected) == shown) return true;
+  const std::size_t sign = expected.find('=');
+  return sign != std::string::npos &&
+         hex(expected.substr(0, sign)) + "=" + hex(expected.substr(sign + 1)) == shown;
+}
+
 bool matches(const Node& expected, const Node& actual) {
   if (expected.is_map()) {
     if (!actual.is_map() || actual.entries.size() != expected.entries.size()) return false;
     std::map<std::string_view, const Node*> values;
     for (const Node::Entry& entry : actual.entries) values.emplace(entry.key, &entry.value);
     return std::ranges::all_of(expected.entries, [&](const Node::Entry& entry) {
-      const auto at = values.find(entry.key);
+      auto at = values.find(entry.key);
+      if (at == values.end()) at = values.find(readable(as_bytes(entry.key)));
       return at != values.end() && matches(entry.value, *at->second);
     });
   }
   if (expected.is_list())
     return actual.is_list() && std::equal(expected.items.begin(), expected.items.end(),
                                           actual.items.begin(), actual.items.end(), matches);
-  return to_string(expected) == to_string(actual);
+  return is_shown_as(to_string(expected), to_string(actual));
 }
 
 // The values that the expectation names, as they came.

@@ -48,7 +48,7 @@ constexpr ArgumentSpec owned{
 constexpr auto isolation =
     ArgumentSpec{"isolation", choice, "the isolation level", false, isolation_levels}.by_default(
         "read_uncommitted");
-constexpr auto acks = ArgumentSpec{"acks", int16, "-1, 0 or 1"}.by_default("-1");
+constexpr auto acks = ArgumentSpec{"acks", int16, "-1 or all, 0 or 1"}.by_default("-1");
 
 constexpr std::array init_producer_id_arguments{
     ArgumentSpec{"transactional_id", nullable_text,
