@@ -57,7 +57,8 @@ subdir('course/engine')
 subdir('course')
 subdir('check')
 subdir('conform')
-command_parts_dependencies = [scenario, fencing_example, httplib, dependency('CLI11')]
+command_parts_dependencies = [scenario, fencing_example, httplib, dependency('CLI11'),
+  dependency('libzip')]
 command_parts = declare_dependency(dependencies: command_parts_dependencies,
   link_with: static_library('command_parts', command_parts_sources,
     cpp_args: get_option('b_sanitize') == 'none' ? [] : '-DFENCEPOST_SANITIZED',

@@ -12,6 +12,7 @@ import subprocess
 import sys
 import tempfile
 import unittest
+import zipfile
 from pathlib import Path
 from typing import Any
 
@@ -58,7 +59,8 @@ class Grade(unittest.TestCase):
         # Searches are slow under a sanitizer, so it gets one exercise of each kind.
         for folder in [PREDICT, REPAIR, EXERCISES / "lose-the-decision"] if IS_SANITIZED else folders:
             with self.subTest(folder.name):
-                assert "/cheats/" in grade(folder, "--self-test", "--timeout", "5m", code=0)
+                output = grade(folder, "--self-test", "--timeout", "5m", code=0)
+                assert "/cheats/" in output and "WARNING" not in output, output
                 assert (folder / "solution.md").read_text()
 
     def test_the_self_test_notices_a_cheat_that_passes_or_does_not_parse(self) -> None:
@@ -66,6 +68,50 @@ class Grade(unittest.TestCase):
         shutil.copy("mine/solution.yaml", "mine/cheats/works.yaml")
         Path("mine/cheats/typo.yaml").write_text("answers: [")
         assert grade("mine", "--self-test").count("NOT AS EXPECTED") == 2
+
+    def test_the_self_test_warns_of_an_edit_that_is_not_needed(self) -> None:
+        shutil.copytree(EXERCISES / "wait-for-the-replicas", "mine")
+        for cheat in Path("mine/cheats").glob("wait-only*"):
+            cheat.unlink()
+        rules = Path("mine/exercise.yaml")
+        rules.write_text(rules.read_text().partition("  - goal: The first payment")[0])
+        output = grade("mine", "--self-test", code=0)
+        for line in (12, 14):
+            assert f"also passes without the change of 'acks' in P.produce in line {line}" in output
+
+    def test_a_built_in_exercise_is_found_by_name(self) -> None:
+        assert "torn_tail" in grade("three-restarts", "--task", code=0)
+        assert "did you mean three-restarts" in grade("three-restart", "--task", code=2)
+
+    def test_no_file_of_a_folder_vanishes(self) -> None:
+        for name in ["Ann/a.yaml", "Tom/a.txt", "Uma/a.pdf"]:
+            Path("class", name).parent.mkdir(parents=True)
+            shutil.copy(PREDICT / "solution.yaml", Path("class", name))
+        with zipfile.ZipFile("class/Zed.zip", "w") as archive:
+            archive.write(PREDICT / "solution.yaml", "a.yaml")
+        command = [FENCEPOST, "grade", PREDICT, "class"]
+        result = subprocess.run(command, capture_output=True, encoding="utf-8", check=True)
+        assert "3 of 3 passed" in result.stdout and "class/Zed.zip/a.yaml" in result.stdout
+        assert "not graded: class/Uma/a.pdf" in result.stderr
+
+    def test_wrong_indentation_is_named(self) -> None:
+        breaking = EXERCISES / "lose-the-decision"
+        edits = [
+            (PREDICT, "  skipper", "skipper"),
+            (PREDICT, "  afterwards", "afterwards"),
+            (PREDICT, "  skipper", "   skipper"),
+            (PREDICT, " []\n  skipper", "\n    skipper"),
+            (breaking, "  - restart", "   - restart"),
+            (breaking, "  - restart", " - restart"),
+            (breaking, "  - restart", "\t- restart"),
+            (REPAIR, "  - P.end_txn", "- P.end_txn"),
+            (REPAIR, "  - P.end_txn", "    - P.end_txn"),
+            (REPAIR, "P.end_txn: commit", "P.end_txn:\n    result: commit"),
+            (REPAIR, "P.end_txn: commit", "P.end_txn: commit\nrequire: NONE"),
+        ]
+        for folder, old, new in edits:
+            Path("a.yaml").write_text((folder / "solution.yaml").read_text().replace(old, new))
+            assert "indent" in grade(folder, "a.yaml"), new
 
     def test_a_failure_is_explained(self) -> None:
         output = grade(REPAIR, REPAIR / "starter.yaml", REPAIR / "cheats/commit-offset-zero.yaml")

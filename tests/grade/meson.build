@@ -2,5 +2,7 @@ test('engine', executable('engine_test', 'engine_test.cc', override_options: uno
   cpp_args: ['-DFENCEPOST_SOURCE_ROOT="' + meson.project_source_root() + '"'],
   link_with: test_main, dependencies: [command_parts, catch2]), timeout: 240)
 
-test('grade', find_program('command.py'), args: [fencepost, get_option('b_sanitize')],
-  suite: 'interop', env: interop_environment, timeout: 600)
+foreach name, script : {'grade': 'command.py', 'grade_classes': 'classes.py'}
+  test(name, find_program(script), args: [fencepost, get_option('b_sanitize')],
+    suite: 'interop', env: interop_environment, timeout: 600)
+endforeach

@@ -2,17 +2,20 @@
 
 #include <fmt/format.h>
 
-#include <deque>
+#include <algorithm>
 #include <fstream>
 #include <memory>
 
 #include "minibroker/server/control/state_json.h"
 #include "protocol/base/terminal_text.h"
 #include "protocol/base/text.h"
+#include "tools/cli/complain.h"
 #include "tools/cli/exit_code.h"
 #include "tools/course/grade/batch/class_report.h"
 #include "tools/course/grade/batch/exercise_folder.h"
 #include "tools/course/grade/batch/grading_process.h"
+#include "tools/course/grade/batch/partial_solutions.h"
+#include "tools/course/grade/batch/submission_list.h"
 #include "tools/scenario/labs/scenario_files.h"
 #include "tools/scenario/parse/values.h"
 
@@ -23,6 +26,8 @@ namespace {
 struct GradeCommand {
   std::string folder;
   std::vector<std::string> submissions;
+  std::optional<std::string> class_folder;
+  std::vector<std::string> exercise_folders;
   std::string csv;
   std::string timeout = "30s";
   grade::Limits limits;
@@ -30,97 +35,120 @@ struct GradeCommand {
   bool is_json = false;
   bool is_self_test = false;
   bool shows_task = false;
+
+  [[nodiscard]] bool prints_text() const { return !is_json && csv != "-"; }
 };
 
-// A file, and the status that it needs for the command to succeed.
-struct GradedFile {
-  std::string name;
-  std::string wanted_status = "passed";
-};
-
-std::vector<GradedFile> submitted_files(const std::vector<std::string>& arguments) {
-  std::vector<GradedFile> files;
-  for (const std::string& argument : arguments) {
-    const std::vector<std::string> found = grade::yaml_files_in(argument);
-    if (found.empty()) files.push_back({argument});
-    for (const std::string& name : found) files.push_back({name});
-  }
-  return files;
-}
-
-// A cheat must be "failed": one that is merely invalid tests no check.
-std::vector<GradedFile> self_test_files(const std::filesystem::path& folder) {
-  std::vector<GradedFile> files{{folder / "solution.yaml"}};
-  for (const std::string& it : grade::yaml_files_in(folder / "alternatives")) files.push_back({it});
-  files.push_back({folder / "starter.yaml", "failed"});
-  for (const std::string& it : grade::yaml_files_in(folder / "cheats"))
-    files.push_back({it, "failed"});
-  return files;
-}
-
-int refuse_exercise(const std::string& folder, const Error& error) {
+int refuse_grading(const std::string& subject, const Error& error) {
   for (const std::string& line : split_at(error.text, '\n'))
-    refuse(fmt::format("fencepost grade: {}: {}", folder, line));
+    refuse(fmt::format("fencepost grade: {}{}{}", subject, subject.empty() ? "" : ": ", line));
   return exit_wrong_input;
 }
 
-class ClassGrading {
- public:
-  ClassGrading(const GradeCommand& command, const grade::Exercise& exercise)
-      : command_(command),
-        exercise_(exercise),
-        name_(std::filesystem::weakly_canonical(command.folder).filename()) {}
+std::string exercise_name_of(const std::string& folder) {
+  std::error_code error;
+  const std::filesystem::path path = std::filesystem::canonical(folder, error);
+  return error ? folder : path.filename().string();
+}
 
-  int run(const std::vector<GradedFile>& files) {
-    std::deque<grade::GradingProcess> running;
-    auto next = files.begin();
-    for (const GradedFile& file : files) {
-      for (; next != files.end() && running.size() < command_.jobs; ++next)
-        running.emplace_back(exercise_, next->name, command_.limits);
-      const Result<grade::Json> verdict = running.front().wait();
-      running.pop_front();
-      if (!verdict) return refuse_exercise(command_.folder, verdict.error());
-      report(file, *verdict);
-    }
-    if (prints_text())
-      fmt::print("{} of {} {}\n", as_wanted_, files.size(),
-                 command_.is_self_test ? "as expected" : "passed");
-    if (!write_csv()) return refuse("fencepost grade: cannot write " + command_.csv);
-    return as_wanted_ == files.size() ? exit_held : exit_not_held;
-  }
+void print_grading_json(const grade::Json& json) {
+  fmt::print("{}\n", escape_json_controls(minibroker::server::to_text(json)));
+}
 
- private:
-  [[nodiscard]] bool prints_text() const { return !command_.is_json && command_.csv != "-"; }
+// `start` goes into a file only.
+bool write_marks(const std::string& target, const std::string& csv, std::string_view start = "") {
+  if (target == "-") fmt::print("{}", csv);
+  if (target == "-" || target.empty()) return true;
+  std::ofstream file(target, std::ios::binary);
+  file << start << csv;
+  file.close();
+  return file.good();
+}
 
-  void report(const GradedFile& file, const grade::Json& verdict) {
-    grade::Json result = {{"submission", file.name}, {"exercise", name_}};
-    result.update(verdict);
-    if (command_.is_json)
-      fmt::print("{}\n", escape_json_controls(minibroker::server::to_text(result)));
-    if (prints_text()) fmt::print("{}", grade::result_text(result));
-    if (result.at("status") == file.wanted_status)
-      ++as_wanted_;
-    else if (prints_text() && command_.is_self_test)
+Result<void> warn_of_partial_solutions(const GradeCommand& command, const grade::Exercise& exercise,
+                                       const std::string& solution) {
+  const std::vector<grade::PartialSolution> partial = grade::partial_solutions(exercise, solution);
+  std::vector<grade::GradingJob> jobs;
+  jobs.reserve(partial.size());
+  for (const grade::PartialSolution& it : partial) jobs.push_back({&exercise, it.text});
+  return grade::grade_in_processes(
+      jobs, command.limits, command.jobs, [&](std::size_t index, const grade::Json& verdict) {
+        if (verdict.at("status") != "passed" && verdict.at("status") != "limit") return;
+        const std::string line = fmt::format(
+            "WARNING: solution.yaml {} without {}; add a trial that needs this edit, or drop it",
+            verdict.at("status") == "passed" ? "also passes" : "reaches a limit, and may pass,",
+            partial[index].left_out);
+        fmt::print(command.prints_text() ? stdout : stderr, "{}\n", escape_controls(line));
+      });
+}
+
+int grade_one_exercise(const GradeCommand& command, const grade::ExerciseFiles& files,
+                       const grade::Exercise& exercise) {
+  const std::string name = exercise_name_of(command.folder);
+  const grade::SubmissionList list = command.is_self_test
+                                         ? grade::list_self_test(command.folder, files)
+                                         : grade::list_submissions(command.submissions, name);
+  for (const std::string& it : list.skipped) complain("fencepost grade: not graded: {}\n", it);
+  std::vector<grade::GradingJob> jobs;
+  jobs.reserve(list.submissions.size());
+  for (const grade::ListedSubmission& it : list.submissions) jobs.push_back({&exercise, it.text});
+  std::vector<grade::Json> results;
+  std::size_t as_wanted = 0;
+  const auto report = [&](std::size_t index, const grade::Json& verdict) {
+    const grade::ListedSubmission& file = list.submissions[index];
+    results.push_back({{"submission", file.name}, {"exercise", name}});
+    results.back().update(verdict);
+    if (command.is_json) print_grading_json(results.back());
+    if (command.prints_text()) fmt::print("{}", grade::result_text(results.back()));
+    if (verdict.at("status") == file.wanted_status)
+      ++as_wanted;
+    else if (command.prints_text() && command.is_self_test)
       fmt::print("  NOT AS EXPECTED: the status should be '{}'\n", file.wanted_status);
     std::fflush(stdout);
-    results_.push_back(std::move(result));
-  }
+  };
+  Result<void> graded = grade::grade_in_processes(jobs, command.limits, command.jobs, report);
+  if (graded && command.is_self_test && results.front().at("status") == "passed")
+    graded = warn_of_partial_solutions(command, exercise, files.at("solution.yaml"));
+  if (!graded) return refuse_grading(command.folder, graded.error());
+  if (command.prints_text())
+    fmt::print("{} of {} {}\n", as_wanted, jobs.size(),
+               command.is_self_test ? "as expected" : "passed");
+  if (!write_marks(command.csv, grade::results_csv(results)))
+    return refuse("fencepost grade: cannot write " + command.csv);
+  return as_wanted == jobs.size() ? exit_held : exit_not_held;
+}
 
-  [[nodiscard]] bool write_csv() const {
-    if (command_.csv == "-") fmt::print("{}", grade::results_csv(results_));
-    if (command_.csv == "-" || command_.csv.empty()) return true;
-    std::ofstream file(command_.csv, std::ios::binary);
-    file << grade::results_csv(results_);
-    file.close();
-    return file.good();
+// With --class, the positional arguments name the exercises that count.
+int grade_class(const GradeCommand& command) {
+  std::vector<std::string> named = command.submissions, folders = command.exercise_folders;
+  if (!command.folder.empty()) named.insert(named.begin(), command.folder);
+  grade::ClassOptions options{{}, command.limits, command.jobs};
+  for (const std::string& it : named) {
+    std::error_code ignored;
+    if (std::filesystem::exists(it + "/exercise.yaml", ignored)) folders.push_back(it);
+    if (std::ranges::count(options.counted, exercise_name_of(it)) == 0)
+      options.counted.push_back(exercise_name_of(it));
   }
-
-  const GradeCommand& command_;
-  const grade::Exercise& exercise_;
-  std::string name_;
-  std::vector<grade::Json> results_;
-  std::size_t as_wanted_ = 0;
-};
+  const Result<std::vector<grade::NamedExercise>> exercises = grade::load_exercises(folders);
+  if (!exercises) return refuse_grading("", exercises.error());
+  for (const std::string& it : named)
+    if (std::ranges::count(*exercises, exercise_name_of(it), &grade::NamedExercise::name) == 0)
+      return refuse_grading(it, grade::read_folder_or_built_in(it).error());
+  const auto entries = grade::list_hand_ins(*command.class_folder, command.csv);
+  if (!entries) return refuse_grading(*command.class_folder, entries.error());
+  if (entries->empty())
+    return refuse("fencepost grade: " + *command.class_folder + " has no submissions");
+  const Result<grade::ClassMarks> marks = grade::mark_class(*entries, *exercises, options);
+  if (!marks) return refuse_grading("", marks.error());
+  fmt::print(command.prints_text() ? stdout : stderr, "{}", grade::class_text(*marks));
+  if (command.is_json)
+    for (const grade::StudentMarks& it : marks->students)
+      print_grading_json(grade::student_json(*marks, it));
+  // Excel reads a CSV file as UTF-8 only after a byte order mark.
+  if (!write_marks(command.csv, grade::class_csv(*marks), "\xef\xbb\xbf"))
+    return refuse("fencepost grade: cannot write " + command.csv);
+  return exit_held;
+}
 
 // Checked before grading, so that a mistyped name costs neither time nor a student's file.
 Result<void> check_csv_target(const GradeCommand& command) {
@@ -132,8 +160,10 @@ Result<void> check_csv_target(const GradeCommand& command) {
                              !lower_case(command.csv).ends_with(".csv");
   if (is_other_file || grade::has_yaml_extension(command.csv))
     return invalid_argument("--csv takes the CSV file to write; refusing to write " + command.csv);
+  const bool is_new = !std::filesystem::exists(command.csv, ignored);
   if (!std::ofstream(command.csv, std::ios::app))
     return invalid_argument("cannot write " + command.csv);
+  if (is_new) std::filesystem::remove(command.csv, ignored);
   return {};
 }
 
@@ -143,36 +173,50 @@ int run_grade(GradeCommand command) {
   if (!timeout || *timeout < milliseconds(1))
     return refuse("fencepost grade: --timeout takes a positive duration, such as 30s");
   command.limits.cpu_time = *timeout;
-  const Result<grade::ExerciseFiles> files = grade::read_exercise_folder(command.folder);
-  if (!files) return refuse_exercise(command.folder, files.error());
+  if (const Result<void> checked = check_csv_target(command); !checked)
+    return refuse_grading("", checked.error());
+  if (command.class_folder) return grade_class(command);
+  if (command.folder.empty())
+    return refuse("fencepost grade: name an exercise, or mark a class with --class FOLDER");
+  const Result<grade::ExerciseFiles> files = grade::read_folder_or_built_in(command.folder);
+  if (!files) return refuse_grading(command.folder, files.error());
   const Result<grade::Exercise> exercise = grade::parse_exercise(*files);
-  if (!exercise) return refuse_exercise(command.folder, exercise.error());
+  if (!exercise) return refuse_grading(command.folder, exercise.error());
   if (command.shows_task) {
     fmt::print("{}", grade::task_text(*exercise));
     return exit_held;
   }
   if (command.submissions.empty() && !command.is_self_test)
     return refuse("fencepost grade: name at least one submission, or use --task or --self-test");
-  if (const Result<void> checked = check_csv_target(command); !checked)
-    return refuse("fencepost grade: " + checked.error().text);
-  return ClassGrading(command, *exercise)
-      .run(command.is_self_test ? self_test_files(command.folder)
-                                : submitted_files(command.submissions));
+  return grade_one_exercise(command, *files, *exercise);
 }
 
 }  // namespace
 
 void add_grade(CLI::App& app, int& exit_code) {
   auto command = std::make_shared<GradeCommand>();
-  CLI::App* grading = app.add_subcommand("grade", "Grade the submissions to an exercise");
-  grading->add_option("exercise", command->folder, "The exercise's folder")->required();
-  CLI::Option* submissions = grading->add_option("submissions", command->submissions,
-                                                 "Submitted YAML files, or folders of them");
+  CLI::App* grading =
+      app.add_subcommand("grade", "Mark a class, or grade the submissions to one exercise");
+  grading->add_option("exercise", command->folder,
+                      "An exercise's folder, or the name of a built-in exercise");
+  CLI::Option* submissions = grading->add_option(
+      "submissions", command->submissions,
+      "Submitted files, folders or zip archives; with --class, more exercises that count");
+  CLI::Option* whole_class =
+      grading
+          ->add_option("--class", command->class_folder,
+                       "Mark each entry of this folder or zip archive as one student")
+          ->type_name("FOLDER");
+  grading
+      ->add_option("--exercises", command->exercise_folders,
+                   "Add your own exercise, or a folder of them, to the built-in ones")
+      ->type_name("FOLDER")
+      ->needs(whole_class);
   CLI::Option* csv =
       grading->add_option("--csv", command->csv, "Write the marks to this file; - prints them")
           ->type_name("FILE");
-  CLI::Option* json =
-      grading->add_flag("--json", command->is_json, "Print one JSON object per submission");
+  CLI::Option* json = grading->add_flag("--json", command->is_json,
+                                        "Print one JSON object per submission or student");
   grading->add_option("--timeout", command->timeout, "Processor time for each submission")
       ->capture_default_str();
   grading->add_option("--memory", command->limits.memory_mib, "Memory for each submission, in MiB")
@@ -184,9 +228,9 @@ void add_grade(CLI::App& app, int& exit_code) {
       grading
           ->add_flag("--self-test", command->is_self_test,
                      "Check that the exercise's solutions pass, and its starter and cheats fail")
-          ->excludes(submissions);
+          ->excludes(submissions, whole_class);
   grading->add_flag("--task", command->shows_task, "Print the task")
-      ->excludes(submissions, self_test, csv, json);
+      ->excludes(submissions, self_test, csv, json, whole_class);
   grading->callback([command, &exit_code] { exit_code = run_grade(*command); });
 }
 

@@ -1,4 +1,4 @@
-// `fencepost grade`: grades the submissions to one exercise.
+// `fencepost grade`: grades the submissions to one exercise, or marks a class.
 #pragma once
 
 #include <CLI/CLI.hpp>

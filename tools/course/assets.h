@@ -5,7 +5,7 @@
 
 namespace fencepost::course {
 
-// Empty for an unknown name, and for every name if the build lacked the JavaScript packages.
+// Empty for an unknown name. A build without the JavaScript packages has only "exercises.json".
 std::string_view asset(std::string_view name);
 
 }  // namespace fencepost::course

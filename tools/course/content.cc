@@ -16,21 +16,8 @@ namespace fs = std::filesystem;
 using minibroker::server::to_text;
 using nlohmann::ordered_json;
 
-Result<std::vector<fs::path>> find_exercises(const std::string& name) {
-  std::error_code error, ignored;
-  const fs::path folder = fs::canonical(name, error);
-  if (!error && fs::exists(folder / "exercise.yaml", ignored)) return std::vector{folder};
-  std::vector<fs::path> found;
-  for (fs::directory_iterator it(folder, error), end; !error && it != end; it.increment(error))
-    if (fs::exists(it->path() / "exercise.yaml", ignored)) found.push_back(it->path());
-  if (error) return invalid_argument(name + ": " + error.message());
-  if (found.empty())
-    return invalid_argument(name + ": no exercise.yaml in this folder or its subfolders");
-  return found;
-}
-
 Result<void> add_exercises(const std::string& folder, ordered_json& exercises) {
-  const Result<std::vector<fs::path>> found = find_exercises(folder);
+  const Result<std::vector<fs::path>> found = grade::find_exercises(folder);
   if (!found) return found.error();
   for (const fs::path& path : *found) {
     const Result<grade::ExerciseFiles> files = grade::read_exercise_folder(path);

@@ -39,6 +39,7 @@ MODULES = {
     "liblz4": Module("lz4-c", "1.10", "-llz4"),
     "libssl": Module("openssl", "3.5", "-lssl"),
     "libxxhash": Module("xxhash", "0.8", "-lxxhash"),
+    "libzip": Module("libzip", "1.11", "-lzip"),
     "libzstd": Module("zstd", "1.5", "-lzstd"),
     "nlohmann_json": Module("nlohmann_json", "3.11"),
     "re2": Module("re2", "2023.03.02", "-lre2 -pthread"),

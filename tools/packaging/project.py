@@ -22,6 +22,7 @@ MODULES = {
     "liblz4": "liblz4-dev",
     "libssl": "libssl-dev",
     "libxxhash": "libxxhash-dev",
+    "libzip": "libzip-dev",
     "libzstd": "libzstd-dev",
     "nlohmann_json": "nlohmann-json3-dev",
     "re2": "libre2-dev",

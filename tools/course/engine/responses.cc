@@ -13,28 +13,47 @@ namespace fencepost::engine {
 
 namespace {
 
+Json step_json(const scenario::Step& step) {
+  Json arguments = Json::object();
+  for (const scenario::Node::Entry& entry : step.written.entries)
+    arguments[entry.key] = scenario::to_string(entry.value);
+  if (!step.written.is_map() && !step.written.is_null())
+    arguments[std::string(step.verb->shorthand)] = scenario::to_string(step.written);
+  return {{"actor", step.actor}, {"verb", step.verb->name}, {"arguments", std::move(arguments)}};
+}
+
+Json move_json(const grade::Move& move) {
+  Json json = {{"id", move.id}, {"kind", move.kind}, {"actor", move.actor}, {"text", move.text}};
+  if (move.step != nullptr) json["step"] = step_json(*move.step);
+  if (!move.choice || !move.kind.starts_with("crash")) return json;
+  const scenario::Choice& crash = *move.choice;
+  json["crash"] = {{"broker", move.kind == "crash" ? crash.broker_id : crash.index},
+                   {"point", crash.point},
+                   {"subject", crash.subject},
+                   {"skip", crash.skip},
+                   {"loses_unsynced", crash.unsynced == minibroker::sim::Unsynced::lost}};
+  return json;
+}
+
 Json history_json(const grade::Playthrough& game) {
   Json history = Json::array();
   for (const grade::Move& move : game.played()) {
     std::optional<scenario::Answer> answer;
     if (move.choice) answer = game.execution().history().at(history.size()).answer;
     const bool has_values = answer && !answer->values.is_null();
-    history.push_back({{"id", move.id},
-                       {"text", move.text},
-                       {"outcome", answer ? Json(answer->outcome) : Json()},
-                       {"values", has_values ? scenario::to_string(answer->values) : ""}});
+    history.push_back(move_json(move));
+    history.back()["outcome"] = answer ? Json(answer->outcome) : Json();
+    history.back()["values"] = has_values ? scenario::to_string(answer->values) : "";
   }
   return history;
 }
 
 Json choices_json(const std::vector<grade::Move>& moves) {
   Json choices = Json::array();
-  for (const grade::Move& move : moves)
-    choices.push_back({{"id", move.id},
-                       {"kind", move.kind},
-                       {"actor", move.actor},
-                       {"text", move.text},
-                       {"is_fault", move.choice && scenario::is_fault(move.choice->kind)}});
+  for (const grade::Move& move : moves) {
+    choices.push_back(move_json(move));
+    choices.back()["is_fault"] = move.choice && scenario::is_fault(move.choice->kind);
+  }
   return choices;
 }
 
@@ -53,6 +72,7 @@ Json actors_json(const grade::Playthrough& game, const std::vector<grade::Move>&
       if (steps.size() < behind)
         status = done.contains({it.step->place, it.step->verb->name}) ? "done" : "skipped";
       steps.push_back({{"text", grade::step_text(*it.step)},
+                       {"step", step_json(*it.step)},
                        {"line", it.step->place.line},
                        {"status", status}});
     }

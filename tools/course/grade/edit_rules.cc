@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "protocol/base/text.h"
+#include "tools/course/grade/submitted_text.h"
 #include "tools/course/grade/yaml_text.h"
 
 namespace fencepost::grade {
@@ -108,6 +109,8 @@ class EditChecker {
   void check_header(const Node& starter) {
     for (const std::string& key : differing_keys(fields_of(starter), fields_of(submission_))) {
       if (key == "steps" || key == "title" || key == "question" || key == "look") continue;
+      // The pages hide some settings, and grading uses the starter's in any case.
+      if (key == "settings" && submission_.find(key) == nullptr) continue;
       const Node* wanted = starter.find(key);
       add(place_of(key),
           fmt::format("'{}' is set by the exercise; {}", key,
@@ -228,7 +231,7 @@ std::string section_bounds(const Exercise& exercise) {
 
 std::vector<Mistake> forbidden_edits(const Exercise& exercise, const Node& submission) {
   std::vector<Mistake> none;
-  const Node starter = scenario::parse_document(exercise.scenario_text, none);
+  const Node starter = scenario::parse_document(submitted_text(exercise.scenario_text), none);
   return EditChecker(exercise.edit, submission).check(starter);
 }
 

@@ -232,16 +232,21 @@ class ExerciseParser {
       mistakes_.add(node.place, "'edit' allows no change; give it 'steps' or 'arguments'");
   }
 
+  std::vector<Step> parse_trial_steps(const Node* list) {
+    if (list == nullptr) return {};
+    Scenario world = exercise_.scenario;
+    world.steps.clear();
+    scenario::parse_steps(*list, world, mistakes_);
+    scenario::check_steps(world, mistakes_);
+    return std::move(world.steps);
+  }
+
   void parse_trial(const Node& node) {
-    mistakes_.check_keys(node, {"goal", "actors", "then"}, "a trial");
-    Trial trial{required_text(node, "goal"), parse_actors(node), {}};
-    if (const Node* then = node.find("then")) {
-      Scenario world = exercise_.scenario;
-      world.steps.clear();
-      scenario::parse_steps(*then, world, mistakes_);
-      scenario::check_steps(world, mistakes_);
-      trial.then = std::move(world.steps);
-    }
+    mistakes_.check_keys(node, {"goal", "before_each", "actors", "stop_after", "then"}, "a trial");
+    Trial trial{required_text(node, "goal"), parse_actors(node),
+                parse_trial_steps(node.find("then")), parse_trial_steps(node.find("before_each"))};
+    if (std::size_t count = 0; parse_count(node, "stop_after", 1000, count))
+      trial.steps_max = count;
     exercise_.trials.push_back(std::move(trial));
   }
 

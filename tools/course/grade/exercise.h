@@ -46,11 +46,13 @@ struct EditRules {
   bool is_same_code = false;  // the actors are instances of one program
 };
 
-// A run without faults, in which a repaired design must still do its work.
+// One fixed run, in which a repaired design must still do its work.
 struct Trial {
   std::string goal;
   std::vector<std::string> actors;  // run one after the other
   std::vector<Step> then;
+  std::vector<Step> before_each = {};                   // run before each step of the actors
+  std::optional<std::size_t> steps_max = std::nullopt;  // of each actor
 };
 
 struct Exercise {

@@ -1,11 +1,16 @@
 #include "tools/course/grade/grader.h"
 
+#include <algorithm>
+
 #include "tools/course/grade/edit_rules.h"
 #include "tools/course/grade/playthrough.h"
 #include "tools/course/grade/predict.h"
 #include "tools/course/grade/repair.h"
+#include "tools/course/grade/submitted_text.h"
+#include "tools/scenario/parse/indentation.h"
 #include "tools/scenario/parse/parser_parts.h"
 #include "tools/scenario/parser.h"
+#include "tools/scenario/run/answer.h"
 
 namespace fencepost::grade {
 
@@ -23,9 +28,10 @@ Verdict check_schedule(const Node& root) {
   if (schedule == nullptr || !(schedule->is_list() || schedule->is_null())) {
     mistakes.add(root.place, "write schedule: [MOVE, ...], as in starter.yaml");
   } else {
-    mistakes.check_keys(root, {"schedule"}, "a schedule file");
+    // YAML appends an item that is indented too far to the one before it.
     for (const Node& move : schedule->items)
-      if (!move.is_scalar()) mistakes.add(move.place, "a move is plain text, such as P.produce");
+      if (!move.is_scalar() || move.text.find(" - ") != std::string::npos)
+        mistakes.add(move.place, "write one move per item, as plain text such as P.produce");
   }
   return verdict_of(Status::invalid, "syntax", mistakes.list());
 }
@@ -43,18 +49,39 @@ Verdict grade_schedule(const Scenario& world, const Node& root) {
   return {Status::failed, {{"schedule", "every property still holds; " + game.describe_moves()}}};
 }
 
-Submission parse_submission(const Exercise& exercise, const std::string& text) {
-  if (text.size() > submission_bytes_max)
-    return {verdict_of(Status::invalid, "file", {{{}, "the submission is larger than 64 KiB"}})};
+// The title, and unknown top-level keys such as `name`, are the student's own business.
+void set_own_keys_aside(Node& root) {
+  const std::vector<std::string> known = scenario::scenario_keys();
+  std::erase_if(root.entries, [&known](const Node::Entry& entry) {
+    return entry.key == "title" ||
+           (std::ranges::count(known, entry.key) == 0 && !scenario::is_key_of_step(entry.key));
+  });
+  root.entries.push_back({"title", root.place, scenario::text_node("Submission")});
+}
+
+Submission parse_submitted_text(const Exercise& exercise, const std::string& text) {
   std::vector<Mistake> mistakes;
-  const Node root = scenario::parse_document(text, mistakes);
+  Node root = scenario::parse_document(text, mistakes);
   if (!mistakes.empty()) return {verdict_of(Status::invalid, "syntax", mistakes)};
   if (exercise.kind == Kind::predict) return {check_answers(exercise, root), root};
   if (exercise.kind == Kind::break_design) return {check_schedule(root), root};
-  scenario::ParsedScenario parsed = scenario::parse_scenario("submission", text);
+  set_own_keys_aside(root);
+  scenario::ParsedScenario parsed = scenario::parse_scenario_tree("submission", root);
   if (!parsed.mistakes.empty()) return {verdict_of(Status::invalid, "syntax", parsed.mistakes)};
   return {verdict_of(Status::failed, "edit", forbidden_edits(exercise, root)), root,
           std::move(parsed.scenario.steps)};
+}
+
+Submission parse_submission(const Exercise& exercise, const std::string& bytes) {
+  if (bytes.size() > submission_bytes_max)
+    return {verdict_of(Status::invalid, "file", {{{}, "the submission is larger than 64 KiB"}})};
+  const std::string text = submitted_text(bytes);
+  Submission submission = parse_submitted_text(exercise, text);
+  if (submission.form.status != Status::invalid) return submission;
+  // The other findings would only be its consequences.
+  if (const std::optional<Mistake> wrong = scenario::wrong_indentation(text))
+    return {verdict_of(Status::invalid, "syntax", {*wrong})};
+  return submission;
 }
 
 Result<Verdict> judge(const Exercise& exercise, Submission submission,

@@ -102,7 +102,7 @@ Move Playthrough::move_of(const Choice& choice) {
 Move Playthrough::actor_move(const Choice& choice, const std::string& kind,
                              const std::string& fault) {
   const scenario::Step& step = execution_.upcoming_step(static_cast<std::size_t>(choice.index));
-  Move move{step_name(step), kind, step.actor, step_text(step), choice};
+  Move move{step_name(step), kind, step.actor, step_text(step), choice, &step};
   if (fault.empty()) return move;
   move.id += " " + kind;
   move.text += ", but " + fault;
@@ -123,14 +123,19 @@ Move Playthrough::release_move(const Choice& choice) const {
   const std::string& name = execution_.held_name(static_cast<std::size_t>(choice.index));
   const auto held = std::ranges::find(execution_.history(), name, &scenario::Taken::hold);
   const char* what = held->choice.kind == ChoiceKind::hold ? "request" : "markers";
-  return {"release " + name, "release", "",
-          fmt::format("Deliver the delayed {} of {}", what, step_text(*held->step)), choice};
+  return {"release " + name,
+          "release",
+          "",
+          fmt::format("Deliver the delayed {} of {}", what, step_text(*held->step)),
+          choice,
+          held->step};
 }
 
 Move Playthrough::barrier_move(const Choice& choice) const {
   const auto passed = std::ranges::count(played_, std::string("barrier"), &Move::kind);
   const scenario::Step& step = *program_.barriers().at(static_cast<std::size_t>(passed));
-  return {"continue", "barrier", "", step.arguments.text("text").value_or(step_text(step)), choice};
+  return {"continue", "barrier", "", step.arguments.text("text").value_or(step_text(step)),
+          choice,     &step};
 }
 
 void Playthrough::take(Move move) {

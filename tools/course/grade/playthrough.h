@@ -13,6 +13,7 @@ struct Move {
   std::string actor;
   std::string text;
   std::optional<scenario::Choice> choice = std::nullopt;  // none for "finish"
+  const scenario::Step* step = nullptr;                   // that the move runs or delivers
 };
 
 class Playthrough {

@@ -55,8 +55,10 @@ Node with_trimmed_records(Node list) {
 }
 
 bool is_right(const Node& given, const Node& actual) {
-  if (actual.is_scalar())
-    return given.is_scalar() && lower_case(trimmed(given.text)) == lower_case(actual.text);
+  if (actual.is_scalar()) {
+    const std::string typed = lower_case(trimmed(given.text)), right = lower_case(actual.text);
+    return given.is_scalar() && (typed == right || typed == right + ".");
+  }
   const Node read = given.is_scalar() ? typed_collection(given.text, actual.is_list()) : given;
   return canonical_text(with_trimmed_records(read)) == canonical_text(with_trimmed_records(actual));
 }
@@ -88,7 +90,15 @@ Verdict check_answers(const Exercise& exercise, const Node& submission) {
   } else {
     std::vector<std::string> ids(exercise.questions.size());
     std::ranges::transform(exercise.questions, ids.begin(), &Question::id);
-    mistakes.check_keys(submission, {"answers"}, "a prediction");
+    for (const Node::Entry& entry : submission.entries)
+      if (std::ranges::count(ids, entry.key) != 0 && answers->find(entry.key) == nullptr)
+        mistakes.add(entry.place, "wrong indentation: indent '" + entry.key + "' under 'answers:'");
+    for (const Node::Entry& answer : answers->entries)
+      for (const Node::Entry& entry : answer.value.entries)
+        if (std::ranges::count(ids, entry.key) != 0 && answers->find(entry.key) == nullptr)
+          mistakes.add(entry.place,
+                       "wrong indentation: line '" + entry.key + "' up with '" + answer.key + "'");
+    if (answers->find("name") != nullptr) ids.emplace_back("name");
     mistakes.check_keys(*answers, ids, "the list of questions");
   }
   return verdict_of(Status::invalid, "syntax", mistakes.list());

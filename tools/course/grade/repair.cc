@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <set>
+
 namespace fencepost::grade {
 
 namespace {
@@ -19,9 +22,14 @@ Scenario trial_scenario(const Scenario& design, int editable_section, const Tria
     if (section == editable_section) by_actor[step.actor].push_back(step);
     if (step.actor.empty()) ++section;
   }
-  for (const std::string& actor : trial.actors)
-    run.steps.insert(run.steps.end(), by_actor[actor].begin(), by_actor[actor].end());
-  // These steps have no line in the submission.
+  // The trial's own steps have no line in the submission.
+  for (const std::string& actor : trial.actors) {
+    const std::vector<Step>& steps = by_actor[actor];
+    for (std::size_t i = 0; i < std::min(steps.size(), trial.steps_max.value_or(SIZE_MAX)); ++i) {
+      for (const Step& step : trial.before_each) run.steps.emplace_back(step).place.line = 0;
+      run.steps.push_back(steps[i]);
+    }
+  }
   for (const Step& step : trial.then) run.steps.emplace_back(step).place.line = 0;
   return run;
 }
@@ -43,13 +51,40 @@ Verdict search_verdict(const scenario::ExploreResult& result, std::uint64_t stat
   return verdict;
 }
 
+// Brokers accept such a request, but no Kafka client would send it. A step that the lecturer wrote
+// that way and that the rules keep fixed is not the student's mistake.
+std::vector<Mistake> acks_that_clients_refuse(const EditRules& rules,
+                                              const std::vector<Step>& steps) {
+  std::vector<Mistake> mistakes;
+  std::set<std::string> idempotent;
+  for (const Step& step : steps) {
+    if (step.verb->name == "init_producer_id") idempotent.insert(step.actor);
+    if (step.verb->name == "crash") idempotent.erase(step.actor);
+    const std::int64_t acks = step.arguments.integer("acks").value_or(-1);
+    const auto allows_acks = [&step](const ArgumentsByVerb& verbs) {
+      const auto it = verbs.find(std::string(step.verb->name));
+      return it != verbs.end() && std::ranges::count(it->second, "acks") != 0;
+    };
+    if (acks == -1 || !idempotent.contains(step.actor)) continue;
+    if (std::ranges::count(rules.actors, step.actor) == 0) continue;
+    if (allows_acks(rules.steps) || allows_acks(rules.arguments))
+      mistakes.push_back(
+          {step.place, fmt::format("Kafka's clients refuse acks: {} in an idempotent "
+                                   "or transactional producer; it needs acks: all",
+                                   acks)});
+  }
+  return mistakes;
+}
+
 }  // namespace
 
 Verdict grade_repair(const Exercise& exercise, std::vector<Step> steps,
                      const SearchObserver& observer) {
+  Verdict verdict =
+      verdict_of(Status::failed, "acks", acks_that_clients_refuse(exercise.edit, steps));
+  if (verdict.status != Status::passed) return verdict;
   Scenario design = exercise.scenario;
   design.steps = std::move(steps);
-  Verdict verdict;
   for (const scenario::Variant& variant : design.variants) {
     verdict = search_verdict(explore_within(design, variant, exercise.states_max, observer),
                              exercise.states_max);

@@ -23,9 +23,9 @@ std::string_view fencepost::course::asset([[maybe_unused]] std::string_view name
 
 def main(output: Path, depfile: Path) -> None:
     bundle = Bundle()
-    files = {}
+    files = {"exercises.json": json.dumps(bundle.exercises(SCENARIOS / "exercises", True))}
     if CODEMIRROR.exists() and MARKDOWN.exists():
-        files = bundle.pages() | {"content.json": json.dumps(bundle.content([], True))}
+        files |= bundle.pages() | {"content.json": json.dumps(bundle.content([], True))}
     else:
         print("Building without the course: it needs libjs-codemirror and libjs-markdown-it")
     rows = [f'  if (name == "{name}") return R"~asset~({files[name]})~asset~";\n' for name in files]

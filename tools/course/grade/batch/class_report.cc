@@ -5,6 +5,7 @@
 #include "protocol/base/terminal_text.h"
 #include "protocol/base/text.h"
 #include "tools/course/grade/edit_rules.h"
+#include "tools/scenario/report/timeline/event.h"
 
 namespace fencepost::grade {
 
@@ -39,6 +40,26 @@ std::string csv_cell(const std::string& text) {
   return cell + '"';
 }
 
+// Excel keeps 32,767 characters in a cell, and spills the rest into the next row.
+std::string csv_list_cell(const std::vector<std::string>& parts) {
+  constexpr std::size_t cell_bytes_max = 30000;
+  return csv_cell(scenario::clipped(escape_controls(join(parts, " | ")), cell_bytes_max));
+}
+
+std::vector<std::string> student_feedback(const ClassMarks& marks, const StudentMarks& student) {
+  std::vector<std::string> parts;
+  for (const auto& [exercise, points] : marks.columns) {
+    const auto result = student.results.find(exercise);
+    if (result == student.results.end())
+      parts.push_back(exercise + ": not handed in");
+    else if (!result->second.value("passed", false))
+      parts.push_back(fmt::format("{} ({}/{}): {}", exercise, result->second.value("score", 0),
+                                  points, join(finding_lines(result->second), "; ")));
+  }
+  if (parts.empty() && !student.results.empty()) parts.emplace_back("All answers are right.");
+  return parts;
+}
+
 }  // namespace
 
 std::string result_text(const Json& result) {
@@ -63,6 +84,57 @@ std::string results_csv(const std::vector<Json>& results) {
                         it.value("score", 0), it.value("score_max", 0),
                         csv_cell(join(finding_lines(it), " | ")));
   return text;
+}
+
+std::string class_csv(const ClassMarks& marks) {
+  std::string text = "student,id,name_in_files";
+  for (const auto& [exercise, points] : marks.columns) text += "," + csv_cell(exercise);
+  text += ",total,total_max,feedback,problems,files\r\n";
+  for (const StudentMarks& it : marks.students) {
+    text += fmt::format("{},{},{}", csv_cell(it.student.name), it.student.id,
+                        csv_list_cell({it.signatures.begin(), it.signatures.end()}));
+    for (const auto& [exercise, points] : marks.columns)
+      text +=
+          it.results.contains(exercise) ? "," + it.results.at(exercise).at("score").dump() : ",";
+    text += fmt::format(",{},{},{},{},{}\r\n", it.total(), marks.total_max(),
+                        csv_list_cell(student_feedback(marks, it)), csv_list_cell(it.problems),
+                        csv_list_cell(it.entries));
+  }
+  return text;
+}
+
+std::string class_text(const ClassMarks& marks) {
+  constexpr std::size_t problems_shown_max = 10;
+  constexpr std::size_t problem_bytes_max = 500;
+  std::vector<std::string> lines;
+  std::size_t with_problems = 0;
+  for (const StudentMarks& it : marks.students) {
+    lines.push_back(fmt::format("{:>3}/{}  {}", it.total(), marks.total_max(), it.student.name));
+    for (std::size_t i = 0; i < std::min(it.problems.size(), problems_shown_max); ++i)
+      lines.push_back("        " + scenario::clipped(it.problems[i], problem_bytes_max));
+    if (it.problems.size() > problems_shown_max)
+      lines.push_back(fmt::format("        and {} more", it.problems.size() - problems_shown_max));
+    if (!it.problems.empty()) ++with_problems;
+  }
+  lines.push_back(fmt::format("{} student{}, {} exercise{}; {} with problems to look at",
+                              marks.students.size(), marks.students.size() == 1 ? "" : "s",
+                              marks.columns.size(), marks.columns.size() == 1 ? "" : "s",
+                              with_problems));
+  return terminal_lines(lines);
+}
+
+Json student_json(const ClassMarks& marks, const StudentMarks& student) {
+  Json results = Json::array();
+  for (const auto& [exercise, result] : student.results) results.push_back(result);
+  return {{"student", student.student.name},
+          {"id", student.student.id},
+          {"name_in_files", student.signatures},
+          {"total", student.total()},
+          {"total_max", marks.total_max()},
+          {"results", std::move(results)},
+          {"feedback", student_feedback(marks, student)},
+          {"problems", student.problems},
+          {"files", student.entries}};
 }
 
 std::string task_text(const Exercise& exercise) {

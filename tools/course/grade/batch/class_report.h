@@ -2,6 +2,7 @@
 // students chose, and neither program may act on it.
 #pragma once
 
+#include "tools/course/grade/batch/class_marks.h"
 #include "tools/course/grade/exercise.h"
 #include "tools/course/grade/verdict.h"
 
@@ -10,6 +11,11 @@ namespace fencepost::grade {
 // A result is the JSON form of a verdict, with "submission" and "exercise" added.
 std::string result_text(const Json& result);
 std::string results_csv(const std::vector<Json>& results);
+
+// One row, a few lines or one JSON object for each student.
+std::string class_csv(const ClassMarks& marks);
+std::string class_text(const ClassMarks& marks);
+Json student_json(const ClassMarks& marks, const StudentMarks& student);
 
 // The task with its questions or rules, for a student who works in a terminal.
 std::string task_text(const Exercise& exercise);

@@ -4,8 +4,11 @@
 #include <cerrno>
 #include <cstring>
 #include <fstream>
+#include <nlohmann/json.hpp>
 
 #include "protocol/base/text.h"
+#include "tools/course/assets.h"
+#include "tools/scenario/parse/words.h"
 
 namespace fencepost::grade {
 
@@ -27,10 +30,65 @@ Result<ExerciseFiles> read_exercise_folder(const fs::path& folder) {
   return files;
 }
 
+Result<std::vector<fs::path>> find_exercises(const std::string& name) {
+  std::error_code error, ignored;
+  const fs::path folder = fs::canonical(name, error);
+  if (!error && fs::exists(folder / "exercise.yaml", ignored)) return std::vector{folder};
+  std::vector<fs::path> found;
+  if (!error)
+    for (fs::directory_iterator it(folder, error), end; !error && it != end; it.increment(error))
+      if (fs::exists(it->path() / "exercise.yaml", ignored)) found.push_back(it->path());
+  if (error) return invalid_argument(name + ": " + error.message());
+  if (found.empty())
+    return invalid_argument(name + ": no exercise.yaml in this folder or its subfolders");
+  std::ranges::sort(found);
+  return found;
+}
+
+std::map<std::string, ExerciseFiles> built_in_exercises() {
+  std::map<std::string, ExerciseFiles> exercises;
+  const nlohmann::json all = nlohmann::json::parse(course::asset("exercises.json"));
+  for (const auto& it : all.items()) it.value().at("files").get_to(exercises[it.key()]);
+  return exercises;
+}
+
+Result<std::vector<NamedExercise>> load_exercises(const std::vector<std::string>& folders) {
+  std::map<std::string, ExerciseFiles> all = built_in_exercises();
+  std::set<std::string> given;
+  for (const std::string& folder : folders) {
+    const Result<std::vector<fs::path>> found = find_exercises(folder);
+    if (!found) return found.error();
+    for (const fs::path& path : *found) {
+      const Result<ExerciseFiles> files = read_exercise_folder(path);
+      if (!files) return invalid_argument(path.string() + ": " + files.error().text);
+      all[path.filename()] = *files;
+      given.insert(path.filename());
+    }
+  }
+  std::vector<NamedExercise> exercises;
+  for (const auto& [name, files] : all) {
+    Result<Exercise> exercise = parse_exercise(files);
+    if (!exercise) return invalid_argument(name + ": " + exercise.error().text);
+    exercises.push_back({name, std::move(*exercise), given.contains(name)});
+  }
+  return exercises;
+}
+
+Result<ExerciseFiles> read_folder_or_built_in(const std::string& name) {
+  std::error_code ignored;
+  if (fs::exists(fs::path(name) / "exercise.yaml", ignored)) return read_exercise_folder(name);
+  std::vector<std::string> names;
+  for (const auto& [built_in, files] : built_in_exercises()) {
+    if (built_in == name) return files;
+    names.push_back(built_in);
+  }
+  return invalid_argument(
+      "not an exercise: expected a folder with exercise.yaml, or the name of a built-in exercise" +
+      scenario::suggestion(name, names));
+}
+
 Result<std::string> read_regular_file(const fs::path& file, std::size_t bytes_max) {
   std::error_code error;
-  if (fs::is_directory(file, error))
-    return invalid_argument("the folder has no readable YAML file");
   if (!fs::is_regular_file(file, error))
     return invalid_argument(error ? error.message() : "not a regular file");
   std::string text(std::min<std::uintmax_t>(fs::file_size(file, error), bytes_max + 1), '\0');

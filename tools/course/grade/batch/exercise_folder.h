@@ -1,4 +1,4 @@
-// Reads exercises and submissions from disk.
+// Finds and reads exercises: on disk, or built into the program.
 #pragma once
 
 #include <filesystem>
@@ -7,8 +7,27 @@
 
 namespace fencepost::grade {
 
+struct NamedExercise {
+  std::string name;
+  Exercise exercise;
+  bool is_given = false;  // by the lecturer, and not built in
+};
+
 // Reads those of an exercise's top-level files that exist.
 Result<ExerciseFiles> read_exercise_folder(const std::filesystem::path& folder);
+
+// Returns the folder if it is an exercise, or else those of its subfolders that are.
+Result<std::vector<std::filesystem::path>> find_exercises(const std::string& name);
+
+// The exercises of scenarios/exercises by name, without their cheats and alternatives.
+std::map<std::string, ExerciseFiles> built_in_exercises();
+
+// Returns the built-in exercises, then those of each folder, which replace any of the same name.
+// The error names an invalid exercise.
+Result<std::vector<NamedExercise>> load_exercises(const std::vector<std::string>& folders);
+
+// Reads the folder of this name, or else the built-in exercise.
+Result<ExerciseFiles> read_folder_or_built_in(const std::string& name);
 
 // Reads a regular file, but no more than one byte beyond `bytes_max`. Anything else, such as a
 // pipe that might never end, is an error.

@@ -6,11 +6,12 @@
 #include <unistd.h>
 
 #include <csignal>
+#include <deque>
 #include <new>
 
 #include "minibroker/server/control/state_json.h"
-#include "tools/course/grade/batch/exercise_folder.h"
 #include "tools/course/grade/grader.h"
+#include "tools/process/child_process.h"
 #include "tools/process/this_process.h"
 
 namespace fencepost::grade {
@@ -37,25 +38,32 @@ void apply_limits(const Limits& limits) {
   setitimer(ITIMER_PROF, &timer, nullptr);
 }
 
-Result<Verdict> grade_file(const Exercise& exercise, const std::string& file) {
-  Result<std::string> text = read_regular_file(file, submission_bytes_max);
-  // A link in a student's archive or repository could point at the solution.
-  if (std::error_code ignored; std::filesystem::is_symlink(file, ignored))
-    text = invalid_argument("a symbolic link is not accepted as a submission");
-  if (text) return grade_submission(exercise, *text);
-  return Verdict{Status::invalid, {{"file", text.error().text}}, {}, 0, score_max(exercise)};
+Result<Verdict> grade_job(const GradingJob& job) {
+  if (job.text) return grade_submission(*job.exercise, *job.text);
+  return Verdict{
+      Status::invalid, {{"file", job.text.error().text}}, {}, 0, score_max(*job.exercise)};
 }
 
-}  // namespace
+// The destructor kills a child that was not waited for.
+class GradingProcess {
+ public:
+  GradingProcess(const GradingJob& job, const Limits& limits)
+      : limits_(limits), score_max_(score_max(*job.exercise)), child_([&](std::string& output) {
+          apply_limits(limits);
+          const Result<Verdict> verdict = grade_job(job);
+          output = verdict ? minibroker::server::to_text(json_of(*verdict)) : verdict.error().text;
+          return verdict ? 0 : exit_faulty_exercise;
+        }) {}
 
-GradingProcess::GradingProcess(const Exercise& exercise, const std::string& file,
-                               const Limits& limits)
-    : limits_(limits), score_max_(score_max(exercise)), child_([&](std::string& output) {
-        apply_limits(limits);
-        const Result<Verdict> verdict = grade_file(exercise, file);
-        output = verdict ? minibroker::server::to_text(json_of(*verdict)) : verdict.error().text;
-        return verdict ? 0 : exit_faulty_exercise;
-      }) {}
+  Result<Json> wait();
+
+ private:
+  [[nodiscard]] std::string cause_of_death(tools::ExitStatus status) const;
+
+  Limits limits_;
+  std::size_t score_max_;
+  tools::ChildProcess child_;
+};
 
 std::string GradingProcess::cause_of_death(tools::ExitStatus status) const {
   if (status.signal == SIGPROF)
@@ -74,6 +82,22 @@ Result<Json> GradingProcess::wait() {
   if (status.code == exit_faulty_exercise) return invalid_argument(text);
   if (Json::accept(text)) return Json::parse(text);
   return json_of(Verdict{Status::limit, {{"limit", cause_of_death(status)}}, {}, 0, score_max_});
+}
+
+}  // namespace
+
+Result<void> grade_in_processes(const std::vector<GradingJob>& jobs, const Limits& limits,
+                                std::size_t processes_max, const VerdictSink& sink) {
+  std::deque<GradingProcess> running;
+  for (std::size_t done = 0; done < jobs.size(); ++done) {
+    while (done + running.size() < jobs.size() && running.size() < processes_max)
+      running.emplace_back(jobs[done + running.size()], limits);
+    const Result<Json> verdict = running.front().wait();
+    running.pop_front();
+    if (!verdict) return verdict.error();
+    sink(done, *verdict);
+  }
+  return {};
 }
 
 }  // namespace fencepost::grade

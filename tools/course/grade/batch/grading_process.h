@@ -1,9 +1,10 @@
-// Grades one submission in a child process, so that a crash or an endless search fails alone.
+// Grades each submission in a child process, so that a crash or an endless search fails alone.
 #pragma once
+
+#include <functional>
 
 #include "tools/course/grade/exercise.h"
 #include "tools/course/grade/verdict.h"
-#include "tools/process/child_process.h"
 
 namespace fencepost::grade {
 
@@ -13,22 +14,18 @@ struct Limits {
   std::size_t memory_mib = 1024;
 };
 
-class GradingProcess {
- public:
-  // Starts grading the file. The calling process must have only one thread. The destructor kills
-  // a child that was not waited for.
-  GradingProcess(const Exercise& exercise, const std::string& file, const Limits& limits);
-
-  // Waits for the verdict in its JSON form; call it once. An error is never the student's fault:
-  // the exercise is faulty, or no process could be started.
-  Result<Json> wait();
-
- private:
-  [[nodiscard]] std::string cause_of_death(tools::ExitStatus status) const;
-
-  Limits limits_;
-  std::size_t score_max_;
-  tools::ChildProcess child_;
+struct GradingJob {
+  const Exercise* exercise;
+  Result<std::string> text;  // or why the file could not be read
 };
+
+// Gets the index of a job and its verdict in JSON form.
+using VerdictSink = std::function<void(std::size_t, const Json&)>;
+
+// Runs up to `processes_max` jobs at once, and reports them in order. The calling process must have
+// only one thread. An error ends the grading at the first job that was not reported. It is never
+// the student's fault: the exercise is faulty, or no process could be started.
+Result<void> grade_in_processes(const std::vector<GradingJob>& jobs, const Limits& limits,
+                                std::size_t processes_max, const VerdictSink& sink);
 
 }  // namespace fencepost::grade

@@ -1,0 +1,200 @@
+#include "tools/course/grade/batch/class_marks.h"
+
+#include <fmt/format.h>
+#include <re2/re2.h>
+
+#include <algorithm>
+
+#include "protocol/base/text.h"
+#include "tools/course/grade/batch/work_file.h"
+#include "tools/course/grade/grader.h"
+#include "tools/course/grade/submitted_text.h"
+
+namespace fencepost::grade {
+
+namespace {
+
+constexpr std::size_t answers_per_exercise_max = 10;
+
+class ClassMarker {
+ public:
+  ClassMarker(const std::vector<NamedExercise>& exercises, const ClassOptions& options)
+      : exercises_(exercises), options_(options), matcher_(exercises) {}
+
+  void add_entry(const HandIn& entry) {
+    const StudentName name = student_name(entry.name, entry.is_folder);
+    // Only a platform's number shows that two entries are from one student.
+    const auto [known, is_new] = numbers_.try_emplace(
+        name.id.empty() ? "/" + entry.name : name.name + "/" + name.id, students_.size());
+    if (is_new) students_.push_back({{name}});
+    Student& student = students_[known->second];
+    student.marks.entries.push_back(submitted_text(entry.name));
+    const std::vector<HandedInFile> files = entry.read();
+    if (files.empty()) report(student, entry.name, "the folder has no files");
+    for (const HandedInFile& file : files) add_file(student, file);
+  }
+
+  Result<ClassMarks> mark() {
+    const auto keep = [this](std::size_t, const Json& verdict) { verdicts_.push_back(verdict); };
+    const Result<void> graded =
+        grade_in_processes(jobs_, options_.limits, options_.processes_max, keep);
+    if (!graded) {
+      const Exercise* faulty = jobs_[verdicts_.size()].exercise;
+      const auto named = std::ranges::find(exercises_, faulty,
+                                           [](const NamedExercise& it) { return &it.exercise; });
+      return invalid_argument(named->name + ": " + graded.error().text);
+    }
+    ClassMarks marks;
+    for (const std::string& name : column_names())
+      marks.columns.emplace_back(name, score_max(exercises_[*index_of(name)].exercise));
+    for (Student& student : students_) {
+      for (const auto& [index, answers] : student.answers)
+        count_best(student.marks, exercises_[index].name, answers);
+      if (student.marks.signatures.size() > 1)
+        student.marks.problems.push_back("the files carry different names: " +
+                                         join(student.marks.signatures, ", "));
+      marks.students.push_back(std::move(student.marks));
+    }
+    return marks;
+  }
+
+ private:
+  struct Answer {
+    std::string path;
+    std::size_t job = 0;
+  };
+  struct Student {
+    StudentMarks marks;
+    std::map<std::size_t, std::vector<Answer>> answers = {};  // by exercise
+  };
+
+  static void report(Student& student, const std::string& path, const std::string& reason) {
+    student.marks.problems.push_back(submitted_text(path) + ": " + reason);
+  }
+
+  static void add_signature(Student& student, std::string_view name) {
+    constexpr std::size_t name_bytes_max = 200;
+    if (!trimmed(name).empty())
+      student.marks.signatures.emplace(trimmed(name).substr(0, name_bytes_max));
+  }
+
+  [[nodiscard]] std::optional<std::size_t> index_of(const std::string& name) const {
+    const auto found = std::ranges::find(exercises_, name, &NamedExercise::name);
+    if (found == exercises_.end()) return std::nullopt;
+    return static_cast<std::size_t>(found - exercises_.begin());
+  }
+
+  void add_file(Student& student, const HandedInFile& file) {
+    static const RE2 signature(
+        R"((?im)^(?:name|student|author):[ \t]*["']?([^#"\n]*?)["']?[ \t]*(?:#|$))");
+    if (!file.bytes) return report(student, file.path, file.bytes.error().text);
+    const std::string text = submitted_text(*file.bytes);
+    if (is_work_file(text)) return add_work(student, file.path, text);
+    if (file.bytes->size() > submission_bytes_max)
+      return report(student, file.path,
+                    why_not_text(text).value_or("an answer cannot be larger than 64 KiB"));
+    const Result<std::size_t> exercise = matcher_.match(submitted_text(file.path), text);
+    if (!exercise) return report(student, file.path, exercise.error().text);
+    if (std::string name; RE2::PartialMatch(text, signature, &name)) add_signature(student, name);
+    add_answer(student, *exercise, file.path, text);
+  }
+
+  void add_work(Student& student, const std::string& path, const std::string& text) {
+    const Result<WorkFile> work = parse_work_file(text);
+    if (!work) return report(student, path, work.error().text);
+    add_signature(student, work->student);
+    if (work->submissions.empty()) report(student, path, "the work file has no answers");
+    std::vector<std::string> unknown;
+    for (const auto& [name, submission] : work->submissions) {
+      if (const std::optional<std::size_t> exercise = index_of(name))
+        add_answer(student, *exercise, path, submission);
+      else
+        unknown.push_back(name);
+    }
+    if (!unknown.empty())
+      report(student, path, "add these exercises with --exercises: " + join(unknown, ", "));
+  }
+
+  void add_answer(Student& student, std::size_t exercise, const std::string& path,
+                  const std::string& text) {
+    const std::string& name = exercises_[exercise].name;
+    if (!options_.counted.empty() && std::ranges::count(options_.counted, name) == 0)
+      return report(student, path, "not counted, because it answers " + name);
+    std::vector<Answer>& answers = student.answers[exercise];
+    if (answers.size() == answers_per_exercise_max)
+      return report(student, path, "not graded: there are more than 10 answers to " + name);
+    // Many students hand in the same text.
+    const auto [job, is_new] = job_numbers_.try_emplace({exercise, text}, jobs_.size());
+    if (is_new) jobs_.push_back({&exercises_[exercise].exercise, text});
+    if (std::ranges::count(answers, job->second, &Answer::job) == 0)
+      answers.push_back({submitted_text(path), job->second});
+  }
+
+  [[nodiscard]] std::vector<std::string> column_names() const {
+    if (!options_.counted.empty()) return options_.counted;
+    std::vector<std::string> names;
+    for (std::size_t i = 0; i < exercises_.size(); ++i) {
+      const auto has_answer = [i](const Student& it) { return it.answers.contains(i); };
+      if (exercises_[i].is_given || std::ranges::any_of(students_, has_answer))
+        names.push_back(exercises_[i].name);
+    }
+    return names;
+  }
+
+  // Students can check their answers before they hand in, so the best of several is no advantage.
+  void count_best(StudentMarks& marks, const std::string& exercise,
+                  const std::vector<Answer>& answers) const {
+    const auto rank = [this](const Answer& it) {
+      return std::pair(verdicts_[it.job].value("score", 0),
+                       verdicts_[it.job].at("status") != "invalid");
+    };
+    const Answer& best = *std::ranges::max_element(answers, {}, rank);
+    Json& result = marks.results[exercise] = {{"submission", best.path}, {"exercise", exercise}};
+    result.update(verdicts_[best.job]);
+    std::vector<std::string> others;
+    for (const Answer& it : answers) {
+      if (&it != &best) others.push_back(it.path);
+      const Json& verdict = verdicts_[it.job];
+      if (verdict.at("status") == "invalid" || verdict.at("status") == "limit")
+        marks.problems.push_back(fmt::format("{}: cannot be graded as {}: {}", it.path, exercise,
+                                             verdict.at("findings").at(0).value("message", "")));
+    }
+    if (!others.empty())
+      marks.problems.push_back(fmt::format("{} has {} answers; the best counts: {}, and not {}",
+                                           exercise, answers.size(), best.path,
+                                           join(others, ", ")));
+  }
+
+  const std::vector<NamedExercise>& exercises_;
+  const ClassOptions& options_;
+  ExerciseMatcher matcher_;
+  std::vector<Student> students_;
+  std::map<std::string, std::size_t> numbers_;  // indexes of `students_`
+  std::vector<GradingJob> jobs_;
+  std::map<std::pair<std::size_t, std::string>, std::size_t> job_numbers_;
+  std::vector<Json> verdicts_;
+};
+
+}  // namespace
+
+std::size_t StudentMarks::total() const {
+  std::size_t sum = 0;
+  for (const auto& [exercise, result] : results) sum += result.at("score").get<std::size_t>();
+  return sum;
+}
+
+std::size_t ClassMarks::total_max() const {
+  std::size_t sum = 0;
+  for (const auto& [exercise, points] : columns) sum += points;
+  return sum;
+}
+
+Result<ClassMarks> mark_class(const std::vector<HandIn>& entries,
+                              const std::vector<NamedExercise>& exercises,
+                              const ClassOptions& options) {
+  ClassMarker marker(exercises, options);
+  for (const HandIn& entry : entries) marker.add_entry(entry);
+  return marker.mark();
+}
+
+}  // namespace fencepost::grade

@@ -1,0 +1,38 @@
+// Reads what students handed in: files, folders and zip archives, in any mixture. Every file is
+// returned, with its bytes or with the reason why it was not read. Only system litter is skipped.
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "protocol/base/result.h"
+
+namespace fencepost::grade {
+
+struct HandedInFile {
+  std::string path;  // an archive counts as a folder
+  Result<std::string> bytes;
+};
+
+// One entry of a class's folder.
+struct HandIn {
+  std::string name;
+  bool is_folder = false;
+  // The limits on files, unpacked bytes and nested archives apply to each call.
+  std::function<std::vector<HandedInFile>()> read;
+};
+
+// Returns true if a part of the path is something that an operating system or Git leaves behind.
+bool is_litter(const std::string& path);
+
+// Returns the files at this path, at any depth, in the order of their names.
+std::vector<HandedInFile> read_hand_in(const std::filesystem::path& path);
+
+// Lists the entries of a folder or zip archive, in the order of their names. It looks inside a
+// single entry that only wraps a download, and leaves out the file `skipped`.
+Result<std::vector<HandIn>> list_hand_ins(const std::filesystem::path& path,
+                                          const std::filesystem::path& skipped = {});
+
+}  // namespace fencepost::grade
