@@ -47,7 +47,7 @@ def steps_are_walked_through(fencepost, page, folder):
     page.ask("document.getElementById('step-11').click()")
     page.wait("document.querySelectorAll('#moment .batch').length === 2")
     assert page.ask("location.hash") == "#variant=plain&step=11"
-    assert texts(page, "#where") == ["Step 11 of 16"]
+    assert texts(page, "#where") == ["Step 6 of 9"]
     assert "old snapshot" in texts(page, ".result.harm")[0]
     assert page.ask("document.querySelector('.batch.changed .producer').innerText") == "O1"
     page.press("ArrowLeft")
@@ -61,7 +61,27 @@ def a_prediction_comes_before_the_answer(fencepost, page, folder):
     assert page.ask(refusal) is False
     page.press("ArrowRight")
     page.wait(refusal)
-    assert page.ask("location.hash").startswith("#variant=fenced&step=13&")
+    assert page.ask("location.hash").startswith("#variant-number=2&step=13&")
+    page.open(page.ask("location.href"))
+    assert page.ask(TITLE).startswith("O1 txn_offset_commit")
+
+
+def variants_line_up(fencepost, page, folder):
+    open_run(page, fencepost, folder, SCENARIOS / "00-idempotent-retry.yaml")
+    assert texts(page, ".story .number") == ["1", "2", "3"]
+    page.press("ArrowRight")
+    page.click("#tab-side-by-side")
+    assert texts(page, "#where") == ["Step 5 of 6"] and not texts(page, ".pause")
+    assert texts(page, ".sequence .detail") == [
+        "offset 1", "producer id 0, epoch 0, sequence 0", "offset 0",
+        "producer id 1, epoch 0, sequence 0", "offset 1"]
+    assert [it.count("recognises a duplicate") for it in texts(page, "#moment > section")] == [0, 1, 0]
+    page.click("#tab-idempotent")
+    assert page.ask("location.hash") == "#variant=idempotent&step=6"
+    assert texts(page, "#where") == ["Step 3 of 4"]
+    open_run(page, fencepost, folder, SCENARIOS / "10-unstable-offsets.yaml",
+             "#variant=unstable&variant=stable&step=5")
+    assert [it.split()[1] for it in texts(page, "#moment .title")] == ["offset_fetch"] * 2
 
 
 def a_clicker_goes_on_after_a_click(fencepost, page, folder):
@@ -149,7 +169,7 @@ def held_and_lost_messages_are_drawn(fencepost, page, folder):
         "release: markers"], "#step=6")
     page.click(".messages input")
     assert texts(page, ".message.held") == [
-        "P to Partition leader: Produce held",
+        "P to Partition leader: Produce held producer id 0, epoch 0, sequence 0",
         "Transaction coordinator to Partition leader: WriteTxnMarkers held"]
     assert texts(page, ".message.lost") == ["Transaction coordinator to P: response lost"]
 
@@ -214,6 +234,7 @@ if __name__ == "__main__":
         cases.run([
             ("the steps of a run are walked through", steps_are_walked_through),
             ("a prediction comes before the answer", a_prediction_comes_before_the_answer),
+            ("variants line up, and count their own steps", variants_line_up),
             ("a clicker goes on after a click on a control", a_clicker_goes_on_after_a_click),
             ("a failure stands in front, as text", a_failure_stands_in_front),
             ("a served cluster is followed", a_served_cluster_is_followed),

@@ -75,6 +75,10 @@ Fencepost.cluster = (() => {
         writer && element('b', {}, writer),
         batch.producer !== undefined && ` ${batch.producer}/${batch.epoch}`,
       ),
+      // A transaction's batches are numbered too, but their status matters more.
+      batch.state === 'plain' &&
+        batch.sequence !== undefined &&
+        element('span.producer', {}, `sequence ${batch.sequence}`),
       scene.showsFlush &&
         element('small', {}, batch.offset < log.synced ? 'on disk' : 'not flushed'),
     );
@@ -208,6 +212,7 @@ Fencepost.cluster = (() => {
         ? partition.leader
         : partition.replicas.reduce((one, other) => (endOn(other) > endOn(one) ? other : one));
     const oldEnd = scene.before.log.get(`${name}:${broker}`)?.end ?? 0;
+    const synced = scene.state.log.get(`${name}:${broker}`)?.synced ?? 0;
     const entries = tail(scene.state.log.get(`${name}:${broker}`), entriesRead);
     return [...new Set(entries.map(it => it.id))].map(id => {
       const own = entries.filter(it => it.id === id),
@@ -240,6 +245,8 @@ Fencepost.cluster = (() => {
                 it.epoch !== undefined && element('small', {}, `epoch ${it.epoch}`),
                 partition.in_sync.some(other => endOn(other) <= it.offset) &&
                   element('small', {}, 'not replicated'),
+                scene.showsFlush &&
+                  element('small', {}, it.offset < synced ? 'on disk' : 'not flushed'),
               ),
             ),
         ),
@@ -295,7 +302,7 @@ Fencepost.cluster = (() => {
     return (
       has('.batch, .line') &&
       element(
-        'p.hint',
+        'p.hint.key',
         {},
         has('.line') && [
           'read_committed reads up to ',
@@ -349,6 +356,7 @@ Fencepost.cluster = (() => {
           ),
         ),
       limited(logs),
+      limited([...state.group].map(([name, it]) => drawGroup(scene, name, it))),
       rows.length > 0 &&
         element(
           'section.coordinator.card',
@@ -356,7 +364,6 @@ Fencepost.cluster = (() => {
           heading(scene.level, 'Transaction coordinator’s log'),
           limited(rows),
         ),
-      limited([...state.group].map(([name, it]) => drawGroup(scene, name, it))),
       drawKey(logs),
     );
   }
@@ -368,7 +375,7 @@ Fencepost.cluster = (() => {
  * Draws the result of scenario::picture_of().
  * @param {FpEvent[]} picture
  * @param {FpEvent[] | null} [previous]
- * @param {{headingLevel?: number}} [options]
+ * @param {{headingLevel?: number, showsFlush?: boolean}} [options]
  */
 Fencepost.drawState = (picture, previous, options) => {
   const history = Fencepost.history.create(picture);
@@ -381,6 +388,7 @@ Fencepost.drawState = (picture, previous, options) => {
       before,
       history,
       level: options?.headingLevel ?? 3,
+      showsFlush: options?.showsFlush,
     }),
   );
 };

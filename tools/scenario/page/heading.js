@@ -20,15 +20,41 @@ Fencepost.heading = (() => {
       ? `Variant ${view.scenario.variants.indexOf(variant) + 1}`
       : variant.name;
 
+  /**
+   * A file's texts use its own step numbers.
+   * @param {FpView} view
+   * @param {string} text
+   */
+  const renumbered = (view, text) =>
+    text.replace(/(?<=\b[Ss]tep )\d+/g, number => {
+      const step = [...view.positions.keys()].find(it => it.step === Number(number));
+      return step ? String(view.positions.get(step)) : `${number} of the file`;
+    });
+
   /** @param {FpVariant} variant */
-  const drawGiven = variant =>
+  const settingsOf = variant =>
+    [variant.where.replace(/^(?=\d\.\d)/, 'Kafka '), ...(variant.settings ?? [])].filter(
+      text => text && !Fencepost.run.isTuning(text),
+    );
+
+  /** The settings that all shown variants share. @param {FpView} view */
+  const sharedSettings = ({variants}) =>
+    settingsOf(variants[0]).filter(text => variants.every(it => settingsOf(it).includes(text)));
+
+  /** @param {string | false | undefined} premise @param {string[]} settings */
+  const drawFacts = (premise, settings) =>
     element(
       'p.given',
       {},
+      premise,
+      settings.map(text => [' ', element('span.tag', {}, text)]),
+    );
+
+  /** What sets a variant apart from those beside it. @param {FpView} view @param {FpVariant} variant */
+  const drawGiven = (view, variant) =>
+    drawFacts(
       variant.premise,
-      [variant.where.replace(/^(?=\d\.\d)/, 'Kafka '), ...(variant.settings ?? [])].map(
-        text => text && [' ', element('span.tag', {}, text)],
-      ),
+      settingsOf(variant).filter(text => !sharedSettings(view).includes(text)),
     );
 
   /** @param {FpView} view @param {FpVariant} variant */
@@ -63,7 +89,7 @@ Fencepost.heading = (() => {
             all.map(it => tab(it.name, [it], variantName(view, it), ' ', drawStatus(view, it))),
             tab('side-by-side', all, 'Side by side'),
           ],
-      view.variants.length === 1 && drawGiven(view.variants[0]),
+      drawFacts(view.variants.length === 1 && view.variants[0].premise, sharedSettings(view)),
     );
   }
 
@@ -134,7 +160,9 @@ Fencepost.heading = (() => {
               element(
                 'ul',
                 {},
-                scenario.look.map(text => element('li', {}, text)),
+                scenario.look.map(text =>
+                  element('li', {}, view.keepsNumbers ? text : renumbered(view, text)),
+                ),
               ),
             ),
         ),

@@ -7,7 +7,7 @@
  * @typedef {{kind: string, label?: string, text?: string, lane?: string, to?: string, fate?: string,
  *     error?: string, key?: string, value?: any}} FpEvent
  * @typedef {{offset: number, last?: number, state: string, producer?: number, epoch?: number,
- *     records?: string[], more?: number, id?: string, partitions?: string[], previous?: FpBatch}} FpBatch
+ *     sequence?: number, records?: string[], more?: number, id?: string, partitions?: string[], previous?: FpBatch}} FpBatch
  * @typedef {{end: number, high: number, stable: number, synced: number, newest?: FpBatch}} FpLog
  * @typedef {{leader: number, replicas: number[], in_sync: number[]}} FpPartition
  * @typedef {{topic: string, partition: number, offset: number, is_pending: boolean,

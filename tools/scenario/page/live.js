@@ -57,7 +57,7 @@ async function showStepsAfter(number) {
   } else {
     viewer.append(steps.map(namedStep));
   }
-  return !base && viewer.numbers.length > stepsKept ? 0 : (steps.at(-1)?.step ?? number);
+  return !base && viewer.view.rows.length > stepsKept ? 0 : (steps.at(-1)?.step ?? number);
 }
 
 async function follow() {

@@ -5,6 +5,7 @@
 Fencepost.moment = (() => {
   const {element, heading, folded} = Fencepost.dom;
   const {indexAt, phasesOf, drawTitle, errorOf} = Fencepost.run;
+  const {stepsIn, numberOf} = Fencepost.rows;
   const phasesShown = 24,
     earlierStepsShown = 40,
     wireRowsShown = 200;
@@ -128,7 +129,7 @@ Fencepost.moment = (() => {
         : variant.steps
             .slice(Math.max(0, end - (view.showsEarlier ? earlierStepsShown : 2)), end)
             .flatMap(it => [
-              {kind: 'step', label: `Step ${it.step}: ${it.actor} ${it.verb}`},
+              {kind: 'step', label: `Step ${numberOf(view, it)}: ${it.actor} ${it.verb}`},
               ...it.timeline,
             ]);
     return element(
@@ -215,16 +216,12 @@ Fencepost.moment = (() => {
     const isHidden = Fencepost.predict.isAsked(view, step);
     const end = isHidden ? step.tick : step.tick + step.timeline.length;
     const title = `h${view.level + 1}.title`;
-    if (step.step !== view.number)
-      return [
-        element(title, {}, `This variant has no step ${view.number}`),
-        drawCluster(view, variant, end, end),
-      ];
     const phase = isHidden ? undefined : phasesOf(step)[view.phase - 1];
+    const properties = !isHidden && step === variant.steps.at(-1) && drawProperties(view, variant);
     return [
       element(
         title,
-        {'data-step': step.step},
+        {'data-step': numberOf(view, step)},
         drawTitle(step),
         element('small', {}, ` at ${seconds(step.started_ms)}`),
       ),
@@ -233,19 +230,36 @@ Fencepost.moment = (() => {
       isHidden
         ? element('p.kind', {}, 'Before this step')
         : [drawResult(variant, step), drawPhases(view, variant, step)],
-      !isHidden && step === variant.steps.at(-1) && drawProperties(view, variant),
+      view.variants.length === 1 && properties,
       element(
         'div.pictures',
         {},
         drawCluster(view, variant, phase?.from ?? step.tick, phase?.to ?? end),
+        view.variants.length > 1 && properties,
         drawMessages(view, variant, step, isHidden, phase?.event),
       ),
     ];
   }
 
+  /**
+   * The cluster of a variant that waits while others take a step.
+   * @param {FpView} view
+   * @param {FpVariant} variant
+   */
+  function drawPause(view, variant) {
+    const [other] = stepsIn(view);
+    const skipped = [other.actor, other.verb].join(' ').trim();
+    const later = view.rows.slice(view.row ? view.rows.indexOf(view.row) : 0);
+    const tick = later.find(row => row.has(variant))?.get(variant)?.tick ?? variant.history.now();
+    return [
+      element(`h${view.level + 1}.pause`, {}, `This variant skips ${skipped}.`),
+      drawCluster(view, variant, tick, tick),
+    ];
+  }
+
   /** @param {FpView} view @param {FpVariant} variant */
   function draw(view, variant) {
-    const step = variant.steps[indexAt(variant, view.number)];
+    const step = view.row?.get(variant);
     return element(
       'section',
       {},
@@ -254,11 +268,12 @@ Fencepost.moment = (() => {
           'div.column',
           {},
           element('b', {}, Fencepost.heading.variantName(view, variant)),
-          Fencepost.heading.drawGiven(variant),
+          Fencepost.heading.drawGiven(view, variant),
         ),
       variant.skipped &&
         element('p.result.refused', {}, element('span.kind', {}, 'Skipped'), ' ', variant.skipped),
-      step ? drawStep(view, variant, step) : element('p.hint', {}, 'No step has run.'),
+      variant.steps.length === 0 && element('p.hint', {}, 'No step has run.'),
+      step ? drawStep(view, variant, step) : variant.steps.length > 0 && drawPause(view, variant),
     );
   }
 

@@ -4,14 +4,15 @@
 
 const byId = id => document.getElementById(id);
 const objects = JSON.parse(byId('run').textContent || '[]');
-const hasSeveralFiles = objects.some(it => it.file && it.file !== objects[0].file);
+const files = [...new Set(objects.filter(it => it.file).map(it => it.file))];
+const hasSeveralFiles = files.length > 1;
 let viewer;
 
 function placeInAddress() {
   const asked = new URLSearchParams(location.hash.slice(1));
   return {
-    file: asked.get('file'),
-    variant: asked.getAll('variant'),
+    file: asked.get('file') ?? Number(asked.get('file-number')),
+    variant: [...asked.getAll('variant'), ...asked.getAll('variant-number').map(Number)],
     predict: asked.has('predict'),
     step: Number(asked.get('step')) || (objects.length ? undefined : Infinity),
     phase: Number(asked.get('phase')),
@@ -23,9 +24,17 @@ function showInAddress(view) {
   // A live page that follows the newest step goes on following after a reload.
   const isFollowing =
     !objects.length && !view.phase && view.number === view.variants[0].steps.at(-1).step;
+  const {variants} = view.scenario;
+  // In predict mode, a name such as "fenced" would give an answer away.
   const parts = [
-    ['file', hasSeveralFiles && view.scenario.file],
-    ...view.variants.map(it => ['variant', view.scenario.variants.length > 1 && it.name]),
+    view.predicts
+      ? ['file-number', hasSeveralFiles && files.indexOf(view.scenario.file) + 1]
+      : ['file', hasSeveralFiles && view.scenario.file],
+    ...view.variants.map(it =>
+      Fencepost.heading.variantName(view, it) === it.name
+        ? ['variant', variants.length > 1 && it.name]
+        : ['variant-number', variants.length > 1 && variants.indexOf(it) + 1],
+    ),
     ['step', !isFollowing && view.number],
     ['phase', view.phase],
     ['predict', view.predicts && 'on'],

@@ -72,17 +72,17 @@ Fencepost.predict = (() => {
 
   /**
    * The faults, stalls, timeouts and waits so far.
-   * @param {FpScenario} scenario
+   * @param {FpView} view
    * @param {FpVariant} variant
    * @param {FpStep} step
    */
-  function drawPremises(scenario, variant, step) {
+  function drawPremises(view, variant, step) {
     const earlier = variant.steps
       .slice(0, indexAt(variant, step.step))
       .filter(
         it =>
           it.premise ||
-          (it.note && !scenario.hasQuestions) ||
+          (it.note && !view.scenario.hasQuestions) ||
           it.conditions ||
           !it.actor ||
           ['crash', 'pause', 'resume', 'kill'].includes(it.verb) ||
@@ -103,7 +103,7 @@ Fencepost.predict = (() => {
               element(
                 'li',
                 {},
-                element('small', {}, `Step ${it.step} `),
+                element('small', {}, `Step ${Fencepost.rows.numberOf(view, it)} `),
                 it.premise ?? [drawTitle(it), ' ', it.note],
               ),
             ),
@@ -142,7 +142,7 @@ Fencepost.predict = (() => {
     return element(
       'form.ask',
       {submit},
-      drawPremises(view.scenario, variant, step),
+      drawPremises(view, variant, step),
       element(
         'fieldset',
         {},

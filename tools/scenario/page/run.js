@@ -15,7 +15,7 @@
  *     skipped?: string, steps: FpStep[], properties: FpProperty[], failures: string[],
  *     history: FpHistory, hasHarm?: boolean, showsFlush?: boolean}} FpVariant
  * @typedef {{file: string, title: string, predict_title?: string, question: string, look: string[],
- *     variants: FpVariant[], hasQuestions?: boolean}} FpScenario
+ *     variants: FpVariant[], rows: FpRow[], hasQuestions?: boolean}} FpScenario
  */
 
 Fencepost.run = (() => {
@@ -38,7 +38,7 @@ Fencepost.run = (() => {
     variant.showsFlush ||= object.verb === 'sync' || object.arguments?.unsynced === 'lost';
     if (object.ok === false)
       variant.failures.push(
-        `step ${object.step} expected ${object.expected}, and got ${object.actual}`,
+        `step ${variant.steps.length} expected ${object.expected}, and got ${object.actual}`,
       );
   }
 
@@ -83,6 +83,7 @@ Fencepost.run = (() => {
         variant.skipped = it.skipped;
       }
     }
+    for (const scenario of scenarios) scenario.rows = Fencepost.rows.align(scenario.variants);
     return scenarios;
   }
 
@@ -93,18 +94,6 @@ Fencepost.run = (() => {
    */
   const indexAt = (variant, number) =>
     Fencepost.history.lastUpTo(variant.steps, number, it => it.step);
-
-  /**
-   * That step in each variant that has it.
-   * @param {FpVariant[]} variants
-   * @param {number} number
-   */
-  const stepsAt = (variants, number) =>
-    variants.map(it => it.steps[indexAt(it, number)]).filter(it => it?.step === number);
-
-  /** @param {FpVariant[]} variants */
-  const numbersOf = variants =>
-    [...new Set(variants.flatMap(it => it.steps.map(({step}) => step)))].sort((a, b) => a - b);
 
   /**
    * The named changes of a step. Each lasts until the next, so it includes its replication.
@@ -128,9 +117,27 @@ Fencepost.run = (() => {
     return Object.entries(it)
       .map(
         ([name, part]) =>
-          `${name}: ${part && typeof part === 'object' ? `[${valueText(part)}]` : valueText(part)}`,
+          `${name}: ${part && typeof part === 'object' ? `[${valueText(part)}]` : valueText(part ?? 'none')}`,
       )
       .join(', ');
+  }
+
+  /**
+   * The internal topics' partition counts only make a search faster.
+   * @param {string} setting
+   */
+  const isTuning = setting =>
+    /^(offsets\.topic|transaction\.state\.log)\.num\.partitions\b/.test(setting);
+
+  /**
+   * A bare number after these verbs would be a riddle.
+   * @param {FpStep} step
+   */
+  function argumentsText({actor, verb, arguments: given}) {
+    const text = valueText(given);
+    if (actor || !/^\d+$/.test(text)) return text;
+    if (verb === 'sync') return `broker ${text} flushes to disk`;
+    return ['crash', 'restart', 'pause', 'resume'].includes(verb) ? `broker ${text}` : text;
   }
 
   /** @param {FpStep} step */
@@ -138,12 +145,12 @@ Fencepost.run = (() => {
     step.actor && [element('b.actor', {}, step.actor), ' '],
     element('b', {}, breakable(step.verb)),
     ' ',
-    element('span.arguments', {}, valueText(step.arguments)),
+    element('span.arguments', {}, argumentsText(step)),
     step.conditions?.map(text => [' ', element('span.tag.warning', {}, text)]),
   ];
 
   /** @param {FpStep} step */
   const errorOf = step => (step.outcome && step.outcome !== 'NONE' ? step.outcome : '');
 
-  return {read, addStep, indexAt, stepsAt, numbersOf, phasesOf, valueText, drawTitle, errorOf};
+  return {read, addStep, indexAt, phasesOf, valueText, isTuning, drawTitle, errorOf};
 })();

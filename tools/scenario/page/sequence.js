@@ -25,11 +25,26 @@ Fencepost.sequence = (() => {
       : {rank, name: roles[role], detail: `broker ${name}`};
   }
 
+  /** The fields that decide what a broker does with a message. @param {FpEvent} event */
+  function detailOf({kind, label, text = '', error}) {
+    if (kind === 'response')
+      return label === 'Produce' && !error && text.match(/\boffset \d+/)?.[0];
+    if (label === 'Produce') {
+      const [, id, epoch, sequence] =
+        text.match(/ producer (\d+)\/(\d+) sequence (\d+)( \(no txn\))?$/) ?? [];
+      return id && `producer id ${id}, epoch ${epoch}, sequence ${sequence}`;
+    }
+    if (label === 'OffsetFetch') return text.match(/require_stable$/)?.[0];
+    if (label === 'EndTxn') return text.match(/(COMMIT|ABORT)(?= producer [\d/]+$)/)?.[0];
+    return label?.endsWith('OffsetCommit') && text.match(/generation -?\d+(?= member)/)?.[0];
+  }
+
   /** @param {FpEvent} event @param {string[]} lanes */
   function drawMessage(event, lanes) {
     const from = lanes.indexOf(event.lane ?? ''),
       to = lanes.indexOf(event.to ?? '');
     const text = event.kind === 'request' ? (event.label ?? '') : (event.error ?? 'response');
+    const detail = detailOf(event);
     const first = 2 * Math.min(from, to) + 2,
       last = 2 * Math.max(from, to) + 2;
     return element(
@@ -40,6 +55,7 @@ Fencepost.sequence = (() => {
         'span.words',
         {style: `grid-column: ${first - 1} / ${last + 1}`},
         element('span', {}, breakable(text), event.fate && [' ', element('b', {}, event.fate)]),
+        detail && [' ', element('span.detail', {}, detail)],
       ),
       element('span.arrow', {style: `grid-column: ${first} / ${last}`, 'aria-hidden': 'true'}),
     );

@@ -4,7 +4,8 @@
 
 Fencepost.story = (() => {
   const {element, breakable} = Fencepost.dom;
-  const {stepsAt, drawTitle, errorOf} = Fencepost.run;
+  const {drawTitle, errorOf} = Fencepost.run;
+  const {stepsIn, numberOf} = Fencepost.rows;
   const pageSize = 50;
 
   /** @param {FpStep[]} steps one step in each variant */
@@ -20,48 +21,49 @@ Fencepost.story = (() => {
     ];
   }
 
-  /** @param {FpView} view @param {number[]} numbers */
-  function draw(view, numbers) {
-    const page = Math.floor(numbers.indexOf(view.number) / pageSize);
+  /** @param {FpView} view */
+  function draw(view) {
+    const here = view.row ? view.rows.indexOf(view.row) : 0;
+    const page = Math.floor(here / pageSize);
     const first = Math.max(0, (page - 1) * pageSize),
       end = (page + 2) * pageSize;
     // What the actors do after a question can give its answer away.
     let isMasked = false;
-    const items = numbers.slice(first, end).map(number => {
-      const steps = stepsAt(view.variants, number),
-        isHere = number === view.number;
+    const items = view.rows.slice(first, end).map((row, i) => {
+      const steps = stepsIn(view, row),
+        isHere = row === view.row;
       const isAsked = steps.some(it => Fencepost.predict.isAsked(view, it));
       const content = [
         isMasked ? '…' : drawTitle(steps[0]),
         ' ',
         isAsked
           ? element('span.tag.strong', {}, 'question')
-          : (!view.predicts || number <= view.number) && drawOutcome(steps),
+          : (!view.predicts || first + i <= here) && drawOutcome(steps),
       ];
-      isMasked ||= isAsked && number >= view.number;
+      isMasked ||= isAsked && first + i >= here;
       return element(
         'li',
         {},
         element(
           'button',
           {
-            'data-key': `step-${number}`,
+            'data-key': `step-${steps[0].step}`,
             tabindex: isHere ? 0 : -1,
             'aria-current': isHere && 'step',
-            click: () => view.go({number, phase: 0}),
+            click: () => view.go({row, phase: 0}),
           },
-          element('span.number', {}, number),
+          element('span.number', {}, numberOf(view, steps[0])),
           element('span', {}, content),
         ),
       );
     });
-    /** @param {number | undefined} number @param {string} text */
-    const more = (number, text) =>
-      number && element('button.more', {click: () => view.go({number, phase: 0})}, text);
+    /** @param {FpRow | undefined} row @param {string} text */
+    const more = (row, text) =>
+      row && element('button.more', {click: () => view.go({row, phase: 0})}, text);
     return [
-      more(numbers[first - 1], 'Earlier steps'),
+      more(view.rows[first - 1], 'Earlier steps'),
       element('ol', {}, items),
-      more(numbers[end], 'Later steps'),
+      more(view.rows[end], 'Later steps'),
     ];
   }
 

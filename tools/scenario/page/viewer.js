@@ -6,7 +6,11 @@
  * @typedef {object} FpView
  * @property {FpScenario} scenario
  * @property {FpVariant[]} variants several are shown side by side
- * @property {number} number the step's number in its file
+ * @property {FpRow[]} rows of these variants
+ * @property {FpRow} [row] the one that is shown
+ * @property {number} number its step's number in the file, which links use
+ * @property {Map<FpStep, number>} positions the steps' numbers on the screen
+ * @property {boolean} keepsNumbers whether the screen shows the file's numbers instead
  * @property {number} phase from 1; 0 is the end of the step
  * @property {boolean} predicts
  * @property {boolean} showsEarlier whether the sequence diagram includes earlier steps
@@ -17,16 +21,17 @@
  * @property {(variant: FpVariant, step: FpStep, answer: string) => void} answer
  */
 /**
- * @typedef {{file?: string, variant?: string | string[], step?: number, phase?: number,
- *     predict?: boolean}} FpPlace
+ * @typedef {{file?: string | number, variant?: string | (string | number)[], step?: number,
+ *     phase?: number, predict?: boolean}} FpPlace a file or variant is a name, or a position from 1
  * @typedef {FpPlace & {header?: boolean, headingLevel?: number, isLive?: boolean, ownsPage?: boolean,
- *     onShow?: (view: FpView) => void,
+ *     keepsNumbers?: boolean, onShow?: (view: FpView) => void,
  *     onAnswer?: (it: {variant: string, step: number, answer: string, isCorrect: boolean}) => void}} FpOptions
  */
 
 Fencepost.mountRun = (() => {
   const {element, fill} = Fencepost.dom;
-  const {numbersOf, stepsAt, phasesOf} = Fencepost.run;
+  const {phasesOf} = Fencepost.run;
+  const {stepsIn, numberOf} = Fencepost.rows;
   const {isAsked, isCorrect, questionAt} = Fencepost.predict;
 
   /** @param {Parameters<typeof element>[1]} attributes */
@@ -41,8 +46,13 @@ Fencepost.mountRun = (() => {
     /** @param {FpScenario} scenario */
     const failedIn = scenario => scenario.variants.find(it => it.failures.length);
     const scenario =
-      scenarios.find(it => it.file === place.file) ?? scenarios.find(failedIn) ?? scenarios[0];
-    const variants = scenario.variants.filter(it => [place.variant].flat().includes(it.name));
+      scenarios.find((it, i) => it.file === place.file || i + 1 === place.file) ??
+      scenarios.find(failedIn) ??
+      scenarios[0];
+    const wanted = [place.variant].flat();
+    const variants = scenario.variants.filter(
+      (it, i) => wanted.includes(it.name) || wanted.includes(i + 1),
+    );
     if (variants.length === 0)
       variants.push(
         failedIn(scenario) ?? scenario.variants.find(it => !it.skipped) ?? scenario.variants[0],
@@ -65,6 +75,9 @@ Fencepost.mountRun = (() => {
       /** @type {FpView} */
       this.view = {
         ...resolve(this.scenarios, options),
+        rows: [],
+        positions: new Map(),
+        keepsNumbers: Boolean(options.isLive || options.keepsNumbers),
         showsEarlier: false,
         level: options.headingLevel ?? 2,
         opened: new Set(),
@@ -72,8 +85,6 @@ Fencepost.mountRun = (() => {
         go: this.go.bind(this),
         answer: this.answer.bind(this),
       };
-      /** @type {number[]} */
-      this.numbers = [];
       this.head = element(options.ownsPage ? 'header.head' : 'div.head', {});
       this.story = element('div.story', {
         role: 'group',
@@ -92,7 +103,7 @@ Fencepost.mountRun = (() => {
         type: 'range',
         min: 0,
         'aria-label': 'Step',
-        input: event => this.go({number: this.numbers[event.target.value], phase: 0}),
+        input: event => this.go({row: this.view.rows[event.target.value], phase: 0}),
       });
       this.slow = input({type: 'checkbox', 'data-key': 'slow'});
       this.predict = input({
@@ -108,7 +119,7 @@ Fencepost.mountRun = (() => {
         this.said,
       );
       parent.replaceChildren(this.root);
-      this.go({});
+      this.go({number: this.view.number});
     }
 
     drawBar() {
@@ -143,15 +154,10 @@ Fencepost.mountRun = (() => {
     /** @param {Partial<FpView>} change */
     go(change) {
       const view = Object.assign(this.view, change);
-      this.numbers = numbersOf(view.variants);
-      view.number =
-        this.numbers[
-          Math.max(
-            0,
-            Fencepost.history.lastUpTo(this.numbers, view.number, it => it),
-          )
-        ] ?? 0;
-      if (!this.phasesAt(view.number).includes(view.phase)) view.phase = 0;
+      Fencepost.rows.update(view);
+      if ('number' in change) view.row = Fencepost.rows.rowAt(view, view.number);
+      view.number = stepsIn(view)[0]?.step ?? 0;
+      if (!this.phases().includes(view.phase)) view.phase = 0;
       this.keepFocus(() => {
         fill(
           this.head,
@@ -165,8 +171,9 @@ Fencepost.mountRun = (() => {
       });
       this.root.style.setProperty('--variants', String(view.variants.length));
       this.root.classList.toggle('predicts', view.predicts);
+      this.root.classList.toggle('compares', view.variants.length > 1);
       this.predict.checked = view.predicts;
-      if ('number' in change) this.moment.scrollTop = 0;
+      if ('number' in change || 'row' in change) this.moment.scrollTop = 0;
       this.scrollStory();
       const spoken = this.moment.querySelectorAll(
         '.title, legend, .verdict, .result, .explanation',
@@ -176,14 +183,15 @@ Fencepost.mountRun = (() => {
     }
 
     drawSteps() {
-      const {view, numbers} = this;
-      fill(this.story, Fencepost.story.draw(view, numbers));
-      this.where.textContent = numbers.length
-        ? `Step ${view.number} of ${numbers.at(-1)}`
-        : 'No steps';
-      this.slider.max = String(Math.max(0, numbers.length - 1));
-      this.slider.value = String(numbers.indexOf(view.number));
-      this.slider.setAttribute('aria-valuetext', `Step ${view.number}`);
+      const {view} = this;
+      const [here, last] = [view.row, view.rows.at(-1)].map(it =>
+        numberOf(view, stepsIn(view, it)[0]),
+      );
+      fill(this.story, Fencepost.story.draw(view));
+      this.where.textContent = view.row ? `Step ${here} of ${last}` : 'No steps';
+      this.slider.max = String(Math.max(0, view.rows.length - 1));
+      this.slider.value = String(view.row ? view.rows.indexOf(view.row) : 0);
+      this.slider.setAttribute('aria-valuetext', `Step ${here}`);
     }
 
     /**
@@ -213,17 +221,13 @@ Fencepost.mountRun = (() => {
       const box = this.story.getBoundingClientRect();
       if (item && (item.top < box.top || item.bottom > box.bottom))
         this.story.scrollTop += item.top - box.top - box.height / 2;
+      if (item && (item.left < box.left || item.right > box.right))
+        this.story.scrollLeft += item.left - box.left - box.width / 2;
     }
 
-    /**
-     * The phases to stop at, in order.
-     * @param {number} number
-     */
-    phasesAt(number) {
-      const count = Math.max(
-        0,
-        ...stepsAt(this.view.variants, number).map(it => phasesOf(it).length),
-      );
+    /** The phases of the current step to stop at, in order. */
+    phases() {
+      const count = Math.max(0, ...stepsIn(this.view).map(it => phasesOf(it).length));
       return [...Array.from({length: count > 1 ? count : 0}, (_, i) => i + 1), 0];
     }
 
@@ -233,17 +237,17 @@ Fencepost.mountRun = (() => {
      */
     move(by) {
       const {view} = this;
-      const asked = stepsAt(view.variants, view.number).filter(it => isAsked(view, it));
+      const asked = stepsIn(view).filter(it => isAsked(view, it));
       if (by > 0 && asked.length > 0) {
         for (const step of asked) view.answers.set(step, '');
         return this.go({});
       }
-      const phases = this.phasesAt(view.number),
+      const phases = this.phases(),
         phase = phases[phases.indexOf(view.phase) + by];
       if ((this.slow.checked || view.phase > 0) && phase !== undefined && asked.length === 0)
         return this.go({phase});
-      const number = this.numbers[this.numbers.indexOf(view.number) + by];
-      if (number) this.go({number, phase: this.slow.checked && by > 0 ? 1 : 0});
+      const row = view.row && view.rows[view.rows.indexOf(view.row) + by];
+      if (row) this.go({row, phase: this.slow.checked && by > 0 ? 1 : 0});
     }
 
     /** @param {FpVariant} variant @param {FpStep} step @param {string} answer */
@@ -287,14 +291,18 @@ Fencepost.mountRun = (() => {
      */
     append(steps) {
       const isFollowing = this.isAtEnd();
-      for (const step of steps) Fencepost.run.addStep(this.view.variants[0], step);
+      const [variant] = this.view.variants;
+      for (const step of steps) {
+        Fencepost.run.addStep(variant, step);
+        this.view.scenario.rows.push(new Map([[variant, variant.steps[variant.steps.length - 1]]]));
+      }
       if (isFollowing) return this.go({number: Infinity});
-      this.numbers = numbersOf(this.view.variants);
+      Fencepost.rows.update(this.view);
       this.keepFocus(() => this.drawSteps());
     }
 
     isAtEnd() {
-      return this.view.number === this.numbers.at(-1) && this.view.phase === 0;
+      return this.view.row === this.view.rows.at(-1) && this.view.phase === 0;
     }
 
     /** Draws every step for printing. */
@@ -302,8 +310,8 @@ Fencepost.mountRun = (() => {
       const {view} = this;
       fill(
         this.moment,
-        this.numbers.map(number =>
-          view.variants.map(it => Fencepost.moment.draw({...view, number, phase: 0}, it)),
+        view.rows.map(row =>
+          view.variants.map(it => Fencepost.moment.draw({...view, row, phase: 0}, it)),
         ),
       );
     }

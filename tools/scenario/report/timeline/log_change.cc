@@ -89,6 +89,7 @@ void add_batch_entry(const protocol::RecordBatchView& batch, const TopicPartitio
   if (header.is_control_batch()) return describe_marker(batch, partition, entry, event);
   entry["state"] = header.is_transactional() && header.has_producer_id() ? "open" : "plain";
   if (minibroker::is_internal_topic(partition.topic)) return;
+  if (header.has_producer_id()) entry["sequence"] = header.base_sequence;
   event.is_minor = true;
   event.label = "Append to " + to_string(partition);
   event.text =

@@ -1,4 +1,5 @@
 scenario_sources += files(
+  'duplicate_recorder.cc',
   'event.cc',
   'live_timeline.cc',
   'log_change.cc',

@@ -1,6 +1,7 @@
 // Observes a cluster and reports its messages and changes in the order in which they happen.
 #pragma once
 
+#include "tools/scenario/report/timeline/duplicate_recorder.h"
 #include "tools/scenario/report/timeline/message_recorder.h"
 #include "tools/scenario/report/timeline/state_recorder.h"
 
@@ -23,6 +24,7 @@ class TimelineRecorder : public minibroker::sim::Observer {
   bool has_messages_;
   TimelineSink sink_;
   StateRecorder state_;
+  DuplicateRecorder duplicates_;
   MessageRecorder messages_;
 };
 
