@@ -9,10 +9,12 @@ from journeys import EXERCISES, winning_moves
 VIEWS = {
     "introduction": [],
     "epochs": [],
+    "idempotent-retry": ["Run", "Side by side"],
     "visibility": ["Reference answers", "Run"],
     "prepare": ["Predict first"],
     "teaching": [],
     "exercises": [],
+    "work": [],
     "playground?example=explore/epoch-order": ["Explore", "Step through this schedule"],
     "exercises?name=three-restarts": ["Check"],
     "exercises?name=lose-the-decision": ["Start again", "Run step"],
@@ -49,7 +51,7 @@ def the_keyboard_is_enough(student, _fencepost):
     def open_exercise(name):
         activate("#progress")
         student.sees("h1", "All exercises")
-        activate(f"a[href$='{name}']")
+        activate(f"[data-exercise='{name}']")
         student.sees("main", "Download submission")
         student.settle()
 

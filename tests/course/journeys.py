@@ -40,7 +40,7 @@ def hand_in(student, fencepost, name):
     student.sees(".c-output", "Solved")
     run(fencepost, "grade", EXERCISES / name, student.download(name))
     student.visit("exercises")
-    student.sees(f"a[href$='{name}']", "Solved")
+    student.sees(f"[data-exercise='{name}']", "Solved")
 
 
 def runs_an_experiment(student, fencepost):
@@ -49,7 +49,11 @@ def runs_an_experiment(student, fencepost):
     assert shown_digest(student) == native_digest(fencepost, "00-idempotent-retry")
     student.sees(".c-viewer", "payments-0")
     student.press("ArrowRight")
-    student.sees(".c-viewer", "Step 5")
+    student.sees(".c-viewer", "Step 2 of 3")
+    student.choose("Side by side")
+    student.sees(".c-viewer", "recognises a duplicate")
+    lowest = "[...document.querySelectorAll('.detail')].at(-1).getBoundingClientRect().bottom"
+    assert student.ask(f"{lowest} <= innerHeight")
 
 
 def predicts(student, fencepost):
@@ -73,7 +77,7 @@ def breaks(student, fencepost):
     student.visit(f"exercises?name={name}")
     student.choose("Run step")
     student.reload()
-    student.sees(".c-history", "Old.init_producer_id")
+    student.sees(".c-history", "Old: Initialize")
     student.choose("Undo")
     play_solution(student, name)
     hand_in(student, fencepost, name)
@@ -82,6 +86,7 @@ def breaks(student, fencepost):
 def repairs(student, fencepost):
     name = "recover-everything"
     student.visit(f"exercises?name={name}")
+    assert "settings" in student.draft() and "settings" not in student.text(".c-editor")
     student.choose("Check")
     student.sees(".c-bad", "missed b=2")
     student.write(student.draft().rpartition("last_stable_offset")[0] + "hig")
@@ -128,4 +133,27 @@ def stops_a_search(student, _fencepost):
     student.sees(".c-bad", "Counterexample: newest_snapshot_survives")
 
 
-JOURNEYS = [runs_an_experiment, predicts, breaks, repairs, edits_and_shares, stops_a_search]
+def buttons_are_in_place_when_a_page_opens(student, _fencepost):
+    """A click in the first frame must not miss."""
+    student.visit("introduction")
+    at_once, later = student.ask("""new Promise(done => {
+      const top = () => document.querySelector('.c-primary').getBoundingClientRect().top;
+      new MutationObserver((_, observer) => {
+        observer.disconnect();
+        const first = top();
+        requestAnimationFrame(() => requestAnimationFrame(() => done([first, top()])));
+      }).observe(document.getElementById('main'), {childList: true});
+      location.hash = '#/playground?example=02-two-owners';
+    })""")
+    assert at_once == later
+
+
+JOURNEYS = [
+    runs_an_experiment,
+    predicts,
+    breaks,
+    repairs,
+    edits_and_shares,
+    stops_a_search,
+    buttons_are_in_place_when_a_page_opens,
+]

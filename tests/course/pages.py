@@ -11,6 +11,7 @@ sys.path[:0] = [str(Path(__file__).resolve().parents[1] / it) for it in ("intero
 import browser
 import cases
 from journeys import JOURNEYS
+from lab import LAB
 from server import CourseServer
 from student import Student
 
@@ -18,4 +19,4 @@ if not browser.program():
     print("skipped: this test needs Chromium (tools/prepare browser)")
     sys.exit(77)
 with CourseServer(sys.argv[1]) as server, Student(server.address) as student:
-    cases.run([(it.__name__, it) for it in JOURNEYS], student, sys.argv[1])
+    cases.run([(it.__name__, it) for it in JOURNEYS + LAB], student, sys.argv[1])

@@ -104,6 +104,8 @@ def chapters_are_complete(fencepost):
         path = str(file.relative_to(ROOT))
         assert re.search(r"(?s)## Objectives.*## Experiment.*## Exercises", content["pages"][path])
         assert content["answers"][path]
+        [diagram] = re.findall(r"!\[.+\]\((.+)\)", content["pages"][path])
+        assert f"scenarios/course/{diagram}" in content["diagrams"]
     for file in ROOT.glob("scenarios/course/*.md"):
         for link in re.findall(r"\]\(([^)#]+)", file.read_text()):
             assert (file.parent / link).exists(), f"{file}: {link}"

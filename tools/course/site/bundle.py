@@ -77,6 +77,8 @@ class Bundle:
                 content["pages"][path] = text
                 if answers and has_solutions:
                     content["answers"][path] = answers
+        diagrams = sorted(SCENARIOS.glob("course/diagrams/*.svg"))
+        content["diagrams"] = {str(it.relative_to(ROOT)): self.read(it) for it in diagrams}
         for file in sorted(SCENARIOS.rglob("[!.]*.yaml"), key=lambda it: (it.parent, it.name)):
             if not file.is_relative_to(SCENARIOS / "exercises"):
                 name = str(file.relative_to(SCENARIOS).with_suffix(""))

@@ -1,9 +1,12 @@
 // A Break exercise: the student is the scheduler. The engine replays the moves after each change.
-/** @import { Ask, Attempt, Move, Position } from "./types" */
+/** @import { Ask, Attempt, Move, PlayedMove, Position } from "./types" */
+import { crashTimelines } from "./crash_timeline.js";
 import { button, download, element, fill, folded, globals, list, notice } from "./dom.js";
+import { moveWords, stepWords } from "./move_words.js";
 import { findingList, showRun } from "./results.js";
 import { Runner } from "./runner.js";
 import { load, markSolved, save } from "./storage.js";
+import { withoutTuning } from "./tuning.js";
 
 /** The step itself is highlighted above these buttons. @type {Record<string, string>} */
 const moveLabels = {
@@ -13,21 +16,48 @@ const moveLabels = {
   lose_reply: "Lose the response",
 };
 
-/** @param {Position["history"][number]} move */
-function playedMove({ id, text, outcome, values }) {
+/** @param {PlayedMove} move */
+function playedMove(move) {
+  const { id, outcome, values } = move;
   const isError = outcome !== null && outcome !== "NONE";
-  const result = isError ? outcome : values || (outcome && "OK");
+  const error = outcome === "UNKNOWN_OUTCOME" ? "no response" : outcome;
+  const fields = values.slice(1, -1).replace(/\w+:/g, (it) => it.replaceAll("_", " "));
+  const result = isError
+    ? error
+    : (move.step?.verb !== "end_txn" && fields) || (outcome && "success");
   return [
-    id ? text : `Setup: ${text}`,
+    id ? moveWords(move) : `Setup: ${moveWords(move)}`,
     result && element("span", isError ? "c-refused" : "c-quiet", ` → ${result}`),
   ];
+}
+
+/**
+ * An actor's steps. After an error in its transaction, it aborts where its step says to commit.
+ * @param {Position["actors"][number]} actor
+ * @param {Position} position
+ */
+function stepRows({ name, steps }, { choices, history }) {
+  return steps.map((it) => {
+    const isOnlyOne = steps.filter(({ step }) => step.verb === it.step.verb).length === 1;
+    /** @param {Move | PlayedMove} move */
+    const isIt = (move) => isOnlyOne && move.actor === name && move.step?.verb === it.step.verb;
+    const played = history.filter(isIt).at(-1);
+    const hasFailed = (played?.outcome ?? "NONE") !== "NONE";
+    return element(
+      "li",
+      { class: `c-${it.status}${hasFailed ? " c-failed" : ""}`, title: it.text },
+      element("span", "c-unseen", `${hasFailed ? "failed" : it.status}: `),
+      stepWords(choices.find(isIt) ?? played ?? it),
+    );
+  });
 }
 
 class Scheduler {
   #board = element("div", "c-board");
   #budget = element("span", "c-quiet");
   #lastMove = element("p", { role: "status", class: "c-last-move" });
-  #details = element("div", "c-columns");
+  #cluster = element("div");
+  #history = element("div");
   #undo = button("Undo", () => this.play(this.#schedule.slice(0, -1)));
   /** @type {string[]} */
   #schedule = [];
@@ -42,26 +72,30 @@ class Scheduler {
     this.#runner = new Runner(attempt.signal);
     const { name, exercise } = attempt;
     this.nodes = [
-      element(
-        "p",
-        {},
-        "Make a property fail: ",
-        element("code", {}, exercise.properties.join(", ")),
-      ),
-      this.#board,
-      this.#lastMove,
-      element("div", "c-toolbar", [
+      element("div", "c-toolbar c-play-bar", [
         this.#undo,
         button("Start again", () => this.play([])),
         this.#budget,
         this.#runner.controls,
         button("Download submission", () =>
-          download(name, this.#position?.submission ?? exercise.starter),
+          download(`${name}.yaml`, this.#position?.submission ?? exercise.starter),
         ),
       ]),
       this.#runner.output,
-      this.#details,
-      folded("The scenario file", element("pre", "c-code", exercise.scenario)),
+      element("div", "c-play", [
+        element("div", {}, this.#board, element("h2", {}, "Your schedule"), this.#history),
+        element("div", {}, element("h2", {}, "The cluster now"), this.#lastMove, this.#cluster),
+      ]),
+      folded(
+        "The scenario file",
+        element(
+          "p",
+          {},
+          "The grader checks: ",
+          element("code", {}, exercise.properties.join(", ")),
+        ),
+        element("pre", "c-code", withoutTuning(exercise.scenario)),
+      ),
     ];
   }
 
@@ -82,14 +116,14 @@ class Scheduler {
   }
 
   /** @param {Ask} ask @param {Position} position */
-  async #outcome(ask, { counterexample, finished }) {
+  async #outcome(ask, { counterexample, finished, submission }) {
     if (!counterexample)
       return [finished && notice("neutral", "The design survived. Undo, and try another order.")];
-    markSolved(this.#attempt.name);
+    markSolved(this.#attempt.name, submission);
     return [
       notice(
         "good",
-        `Solved: you broke ${counterexample.property}.`,
+        `Solved: you broke the property “${counterexample.property.replaceAll("_", " ")}”.`,
         element("p", {}, counterexample.why),
       ),
       folded(
@@ -101,24 +135,23 @@ class Scheduler {
 
   /** @param {Move[]} moves */
   #moveButtons(moves) {
-    const buttons = moves.map(({ id, kind, text, actor, is_fault }) => {
-      const isOnlyOne = moves.filter((it) => it.kind === kind).length === 1;
-      const label =
-        (actor && isOnlyOne && moveLabels[kind]) || text.replace(/^.*, but /, "Run, but ");
-      const node = button(
-        label,
-        () => this.play([...this.#schedule, id]),
-        is_fault ? "c-fault" : "c-primary",
-      );
-      node.dataset.move = id;
-      node.title = text;
-      return node;
-    });
-    return element("div", "c-moves", buttons);
+    /** @param {Move} move */
+    const play = (move) => this.play([...this.#schedule, move.id]);
+    const buttons = moves
+      .filter((it) => it.kind !== "crash")
+      .map((move) => {
+        const label = (move.actor && moveLabels[move.kind]) || moveWords(move);
+        const node = button(label, () => play(move), move.is_fault ? "c-fault" : "c-primary");
+        node.dataset.move = move.id;
+        node.title = moveWords(move);
+        return node;
+      });
+    return [element("div", "c-moves", buttons), ...crashTimelines(moves, play)];
   }
 
   /** @param {Position} position */
-  #drawBoard({ actors, choices }) {
+  #drawBoard(position) {
+    const { actors, choices } = position;
     const focused = [...this.#board.children].findIndex((it) =>
       it.contains(document.activeElement),
     );
@@ -126,16 +159,13 @@ class Scheduler {
       const moves = choices.filter((it) => it.actor === name);
       if (!steps.length && !moves.length) return null;
       const title = name || "Cluster and network";
-      const rows = steps.map(({ text, status }) =>
-        element("li", `c-${status}`, element("span", "c-unseen", `${status}: `), text),
-      );
       return element(
         "div",
         { class: name ? "c-card" : "c-card c-world", role: "group", "aria-label": title },
         [
           element("h2", {}, title),
-          name && element("ol", "c-steps", rows),
-          this.#moveButtons(moves),
+          name && element("ol", "c-steps", stepRows({ name, steps }, position)),
+          ...this.#moveButtons(moves),
         ],
       );
     });
@@ -150,18 +180,15 @@ class Scheduler {
   #drawDetails({ budget, history, state }) {
     const last = history.at(-1);
     this.#undo.setAttribute("aria-disabled", String(!this.#schedule.length));
-    fill(this.#lastMove, last?.id ? playedMove(last) : "Choose who moves first.");
+    fill(
+      this.#lastMove,
+      last?.id ? ["Last move: ", ...playedMove(last)] : "Choose the first move.",
+    );
     fill(this.#budget, budget.map((it) => `${it.name}: ${it.limit - it.used} left`).join(" · "));
-    const picture = globals.Fencepost.drawState(state, this.#position?.state, { headingLevel: 3 });
-    fill(this.#details, [
-      element("div", {}, element("h2", "c-eyebrow", "The cluster now"), picture),
-      element(
-        "div",
-        {},
-        element("h2", "c-eyebrow", "Your schedule"),
-        list("ol", history.map(playedMove), "c-history"),
-      ),
-    ]);
+    const showsFlush = /unsynced/.test(this.#attempt.exercise.scenario);
+    const options = { headingLevel: 3, showsFlush };
+    fill(this.#cluster, globals.Fencepost.drawState(state, this.#position?.state, options));
+    fill(this.#history, list("ol", history.map(playedMove), "c-history") || "No moves yet.");
   }
 }
 

@@ -16,7 +16,8 @@ function experiment(name, title, signal) {
     await runner.start((ask) =>
       showRun(ask, content.scenarios[name], { predict, header: false, headingLevel: 3 }),
     );
-    node.scrollIntoView();
+    // The paragraph before an experiment says what to look at.
+    (node.previousElementSibling?.closest("p") ?? node).scrollIntoView();
     // So that the arrow keys and a presenter's clicker work at once.
     node.querySelector(".c-viewer")?.querySelector("div")?.focus({ preventScroll: true });
   }

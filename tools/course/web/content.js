@@ -6,6 +6,7 @@ import { globals } from "./dom.js";
 export const content = {
   pages: {},
   answers: {},
+  diagrams: {},
   scenarios: {},
   exercises: {},
   ...globals.courseContent,
@@ -43,9 +44,30 @@ export function exercisesOf(chapter) {
   );
 }
 
+export function exercisesInOrder() {
+  return [...chapters, undefined].flatMap((chapter) => exercisesOf(chapter));
+}
+
 /** @param {string} name */
+function titleInAddress(name) {
+  return content.exercises[name].title
+    .toLowerCase()
+    .match(/[\p{L}\p{N}]+/gu)
+    ?.join("-");
+}
+
+/** A name such as "zombie-initializes-last" is a hint, so the title stands in for it. @param {string} name */
 export function exerciseAddress(name) {
-  return `#/exercises?${new URLSearchParams({ name })}`;
+  const title = titleInAddress(name);
+  const namesakes = Object.keys(content.exercises).filter((it) => titleInAddress(it) === title);
+  return `#/exercises?${new URLSearchParams(title && namesakes.length === 1 ? { title } : { name })}`;
+}
+
+/** The name of the exercise that an address asks for. @param {URLSearchParams} query */
+export function exerciseIn(query) {
+  const title = query.get("title");
+  const names = Object.keys(content.exercises);
+  return query.get("name") ?? names.find((it) => titleInAddress(it) === title) ?? title;
 }
 
 /** @param {string} example */

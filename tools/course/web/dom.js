@@ -58,9 +58,9 @@ export function notice(tone, title, ...children) {
   return element("div", `c-notice c-${tone}`, element("strong", {}, title), children);
 }
 
-/** @param {string} name @param {string} text */
-export function download(name, text) {
-  const href = URL.createObjectURL(new Blob([text], { type: "application/yaml" }));
-  element("a", { href, download: `${name}.yaml` }).click();
+/** @param {string} file @param {string} text */
+export function download(file, text) {
+  const href = URL.createObjectURL(new Blob([text], { type: "application/octet-stream" }));
+  element("a", { href, download: file }).click();
   setTimeout(() => URL.revokeObjectURL(href), 60000);
 }

@@ -4,12 +4,22 @@ import { completions } from "./completion.js";
 import { element, fill, globals } from "./dom.js";
 import { askEngine } from "./engine.js";
 import { load, save } from "./storage.js";
+import { tuningLines } from "./tuning.js";
 
 const editorKeys =
   "Ctrl+Space completes · Ctrl+Enter runs · Ctrl+] indents · Tab leaves the editor";
 const shownMistakesMax = 50;
 /** @type {Schema | undefined} */
 let scenarioSchema;
+
+/**
+ * An editor has no height before it is in the document. Call this as soon as it is, or the buttons
+ * below it move in the next frame.
+ * @param {Element} page
+ */
+export function layOutEditors(page) {
+  for (const node of page.querySelectorAll(".CodeMirror")) Object(node).CodeMirror.refresh();
+}
 
 export class Editor {
   #status = element("span", { role: "status" });
@@ -54,6 +64,7 @@ export class Editor {
       },
     );
     new ResizeObserver(() => this.#view.refresh()).observe(this.node);
+    this.#hideTuning();
     this.#validate();
   }
 
@@ -65,7 +76,16 @@ export class Editor {
   /** Ctrl+Z undoes it. */
   reset() {
     this.#view.setValue(this.#options.original);
+    this.#hideTuning();
     this.#view.focus();
+  }
+
+  /** The lines stay in the text, so that line numbers agree with the grader's. */
+  #hideTuning() {
+    if (!this.#options.exercise) return;
+    const hidden = { collapsed: true, inclusiveLeft: true, inclusiveRight: true };
+    for (const line of tuningLines(this.text.split("\n")))
+      this.#view.markText({ line, ch: 0 }, { line, ch: this.#view.getLine(line).length }, hidden);
   }
 
   async #validate() {

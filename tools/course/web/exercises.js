@@ -14,6 +14,7 @@ import { pager, tile } from "./navigation.js";
 import { predictExercise } from "./predict.js";
 import { repairExercise } from "./repair.js";
 import { isSolved } from "./storage.js";
+import { withoutTuning } from "./tuning.js";
 
 /** @param {string} name */
 function exerciseLabel(name) {
@@ -25,7 +26,10 @@ function exerciseLabel(name) {
 export function exerciseTiles(names) {
   const tiles = names.map((name) => {
     const solved = isSolved(name) && element("span", "c-solved", "✓ Solved");
-    return tile(exerciseAddress(name), exerciseLabel(name), content.exercises[name].title, solved);
+    const { title } = content.exercises[name];
+    const node = tile(exerciseAddress(name), exerciseLabel(name), title, solved);
+    node.dataset.exercise = name;
+    return node;
   });
   return element("div", "c-tiles", tiles);
 }
@@ -52,7 +56,7 @@ export function exercisePage(name, signal) {
   ];
   const answer = [
     explanation && markdown(explanation),
-    solution && element("pre", "c-code", solution),
+    solution && element("pre", "c-code", withoutTuning(solution)),
   ];
   return [
     element("p", "c-eyebrow", exerciseLabel(name)),

@@ -1,12 +1,14 @@
 // Shows the page that the address names. The build joins all modules in one scope, so top-level
 // names must be unique in this folder.
 import { chapterPage } from "./chapter.js";
-import { content, pages } from "./content.js";
+import { content, exerciseIn, pages } from "./content.js";
 import { byId, element, fill } from "./dom.js";
+import { layOutEditors } from "./editor.js";
 import { warmUpEngine } from "./engine.js";
 import { exerciseListPage, exercisePage } from "./exercises.js";
 import { drawContents, showContents } from "./navigation.js";
 import { playgroundPage } from "./playground.js";
+import { workPage } from "./work.js";
 
 let visit = new AbortController();
 
@@ -19,7 +21,8 @@ function currentAddress() {
 async function buildPage(id, query, signal) {
   if (content.error) throw new Error(content.error);
   if (id === "playground") return playgroundPage(query, signal);
-  const name = query.get("name");
+  if (id === "work") return workPage();
+  const name = exerciseIn(query);
   if (id === "exercises") return name ? exercisePage(name, signal) : exerciseListPage();
   const page = pages.find((it) => it.id === id);
   if (!page) throw new Error("The course has no page with this address.");
@@ -39,6 +42,7 @@ async function showPage() {
   fill(main, nodes);
   drawContents(id);
   if (matchMedia("(max-width: 60rem)").matches) showContents(false);
+  layOutEditors(main);
   document.title = `${main.querySelector("h1")?.textContent} · Fencepost`;
   main.focus({ preventScroll: true });
   scrollTo(0, 0);

@@ -5,6 +5,20 @@ import { element, globals } from "./dom.js";
 // It escapes HTML and refuses script URLs.
 const markdownParser = globals.markdownit({ html: false });
 
+const drawImage = markdownParser.renderer.rules.image;
+/** The diagrams are part of the content, and have no address. @type {(...given: any[]) => string} */
+markdownParser.renderer.rules.image = (tokens, index, options, { path }, renderer) => {
+  const file = path.replace(/[^/]*$/, "") + tokens[index].attrGet("src");
+  if (Object.hasOwn(content.diagrams, file)) {
+    tokens[index].attrSet(
+      "src",
+      `data:image/svg+xml,${encodeURIComponent(content.diagrams[file])}`,
+    );
+    tokens[index].attrSet("class", "c-diagram");
+  }
+  return drawImage(tokens, index, options, {}, renderer);
+};
+
 /** @param {HTMLAnchorElement} link @param {string} from */
 function redirectLink(link, from) {
   const href = link.getAttribute("href") ?? "";
@@ -28,7 +42,7 @@ function redirectLink(link, from) {
 /** @param {string} text @param {string} path Where relative links start. */
 export function markdown(text, path = "scenarios/exercises/any/exercise.yaml") {
   const node = element("div", "c-prose");
-  node.innerHTML = markdownParser.render(text);
+  node.innerHTML = markdownParser.render(text, { path });
   for (const link of node.querySelectorAll("a")) redirectLink(link, path);
   for (const block of node.querySelectorAll("pre")) block.className = "c-code";
   for (const table of node.querySelectorAll("table")) table.tabIndex = 0; // it may scroll

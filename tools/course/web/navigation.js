@@ -37,6 +37,7 @@ export function drawContents(current) {
     element("hr"),
     link("playground", "Playground"),
     link("exercises", "All exercises"),
+    link("work", "Your work"),
     link("reference", "Scenario reference"),
     link("teaching", "For lecturers"),
     element("a", { href: "notices.txt" }, "Licences"),

@@ -93,7 +93,9 @@ export async function playgroundPage(query, signal) {
       button("Explore", () => runner.start((ask) => showSearch(ask, editor.text))),
       runner.controls,
       button("Share", () => runner.start(() => showLink(editor.text))),
-      button("Download", () => download(example.split("/").pop() || "scenario", editor.text)),
+      button("Download", () =>
+        download(`${example.split("/").pop() || "scenario"}.yaml`, editor.text),
+      ),
       button("Reset", () => editor.reset()),
     ]),
     runner.output,

@@ -5,6 +5,7 @@ import { markdown } from "./markdown.js";
 import { findingList, showRun } from "./results.js";
 import { Runner } from "./runner.js";
 import { load, markSolved, save } from "./storage.js";
+import { tuningLines } from "./tuning.js";
 
 /** @type {Record<string, string>} */
 const answerFormats = {
@@ -58,10 +59,15 @@ function scenarioListing(text, questions) {
   const asked = new Set(questions.map((it) => it.line - 1));
   const lines = text.trimEnd().split(/\r?\n/);
   const numbers = stepNumbers(lines, questions);
-  const rows = lines.flatMap((line, index) => [
-    element("b", {}, String(numbers.get(index) ?? " ")),
-    element(asked.has(index) ? "mark" : "span", {}, line),
-  ]);
+  const hidden = tuningLines(lines);
+  const rows = lines.flatMap((line, index) =>
+    hidden.includes(index)
+      ? []
+      : [
+          element("b", {}, String(numbers.get(index) ?? " ")),
+          element(asked.has(index) ? "mark" : "span", {}, line),
+        ],
+  );
   return element("div", "c-code c-listing", rows);
 }
 
@@ -79,7 +85,7 @@ export function predictExercise({ name, exercise, signal }) {
   /** @param {Ask} ask */
   async function check(ask, isDownload = false) {
     const verdict = await ask("grade", { exercise: exercise.files, answers: answers() });
-    if (isDownload) download(name, verdict.submission);
+    if (isDownload) download(`${name}.yaml`, verdict.submission);
     const general = verdict.findings.filter((it) => !fields.some(({ id }) => id === it.check));
     for (const { id, feedback } of fields) {
       const wrong = verdict.findings.find((it) => it.check === id);
@@ -91,14 +97,17 @@ export function predictExercise({ name, exercise, signal }) {
       );
     }
     const score = `${verdict.score} of ${verdict.score_max} correct.`;
-    if (verdict.passed) markSolved(name);
+    if (verdict.passed) markSolved(name, verdict.submission);
     const mayReveal = verdict.passed || exercise.solution !== null;
     return [
       verdict.passed
         ? notice("good", `Solved: ${score}`)
         : notice("bad", score, findingList(general)),
       mayReveal &&
-        folded("Show what happens", await showRun(ask, exercise.scenario, { header: false })),
+        folded(
+          "Show what happens",
+          await showRun(ask, exercise.scenario, { header: false, keepsNumbers: true }),
+        ),
     ];
   }
 

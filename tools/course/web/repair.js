@@ -19,16 +19,17 @@ export function repairExercise({ name, exercise, signal }) {
 
   /** @param {Ask} ask @returns {Promise<Child[]>} */
   async function check(ask) {
+    const text = editor.text;
     const { passed, findings, counterexample } = await ask("grade", {
       exercise: exercise.files,
-      text: editor.text,
+      text,
     });
     if (!passed)
       return [
         notice("bad", "Not repaired yet.", findingList(findings)),
         ...(await showCounterexample(ask, counterexample)),
       ];
-    markSolved(name);
+    markSolved(name, text);
     return [notice("good", "Solved: no schedule within the fault budget breaks your design.")];
   }
 
@@ -46,7 +47,7 @@ export function repairExercise({ name, exercise, signal }) {
         runner.start((ask) => showRun(ask, editor.text, { header: false })),
       ),
       runner.controls,
-      button("Download submission", () => download(name, editor.text)),
+      button("Download submission", () => download(`${name}.yaml`, editor.text)),
       button("Reset", () => editor.reset()),
     ]),
     runner.output,

@@ -27,13 +27,30 @@ export function save(key, value) {
     : "";
 }
 
+/** @returns {string[]} */
+export function savedKeys() {
+  const keys = new Set(unsaved.keys());
+  try {
+    for (const key of Object.keys(localStorage))
+      if (key.startsWith("fencepost/")) keys.add(key.slice("fencepost/".length));
+  } catch {
+    // The browser refuses storage, so everything is in memory.
+  }
+  return [...keys].sort();
+}
+
 /** @param {string} name @returns {boolean} */
 export function isSolved(name) {
   return load(`solved/${name}`, false);
 }
 
-/** @param {string} name */
-export function markSolved(name) {
+/**
+ * Keeps the submission that passed, so that trying something else afterwards costs no marks.
+ * @param {string} name
+ * @param {string} submission
+ */
+export function markSolved(name, submission) {
+  save(`passed/${name}`, submission);
   save(`solved/${name}`, true);
   dispatchEvent(new Event("solved"));
 }

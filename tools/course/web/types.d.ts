@@ -2,6 +2,7 @@
 export interface Content {
   pages: Record<string, string>; // Markdown, by path in the repository
   answers: Record<string, string>; // each page's "Reference answers"
+  diagrams: Record<string, string>; // SVG, by path in the repository
   scenarios: Record<string, string>;
   exercises: Record<string, Exercise>;
   isStatic?: boolean;
@@ -65,17 +66,34 @@ export interface Search {
   unmet?: string[];
   counterexample: Counterexample | null;
 }
+export interface Step {
+  actor: string;
+  verb: string;
+  arguments: Record<string, string>;
+}
+export interface Crash {
+  broker: number;
+  point: string; // empty between two steps
+  subject: string;
+  loses_unsynced: boolean;
+}
 export interface Move {
   id: string;
   kind: string;
   actor: string;
   text: string;
+  step?: Step;
+  crash?: Crash;
   is_fault: boolean;
 }
+export interface PlayedMove extends Omit<Move, "is_fault"> {
+  outcome: string | null;
+  values: string;
+}
 export interface Position extends Checked {
-  history: { id: string; text: string; outcome: string | null; values: string }[];
+  history: PlayedMove[];
   choices: Move[];
-  actors: { name: string; steps: { text: string; status: string }[] }[];
+  actors: { name: string; steps: { text: string; step: Step; status: string }[] }[];
   budget: { name: string; used: number; limit: number }[];
   state: object;
   finished: boolean;
@@ -109,6 +127,13 @@ export interface Responses {
   explore: Checked & { variants: Search[] };
   step: Position;
   grade: Verdict;
+}
+
+/** What "Download my work" writes. The keys of `work` are those of storage.js. */
+export interface WorkFile {
+  fencepost_work: 1;
+  name: string;
+  work: Record<string, unknown>;
 }
 
 export interface Progress {

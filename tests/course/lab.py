@@ -1,0 +1,107 @@
+"""The 90-minute lab of the lecturer's page, from the first experiment to the marks."""
+
+import csv
+import re
+
+from journeys import EXERCISES, play_solution, winning_moves
+from shell import run
+
+NAME = "Léa O’Neil"
+
+
+def answer_questions(student, name):
+    text = (EXERCISES / name / "solution.yaml").read_text()
+    answers = dict(re.findall(r"^  (\w+): (.*)", text, re.MULTILINE))
+    for index, question in enumerate(student.ask(f"courseContent.exercises['{name}'].questions")):
+        field = f"[name=answer-{index}]"
+        if question["choices"]:
+            student.click(f'{field}[value="{answers[question["id"]]}"]')
+        else:
+            student.click(field)
+            student.type(answers[question["id"]])
+    student.choose("Check")
+
+
+def solve_open_exercise(student):
+    title = student.text("h1")
+    exercises = student.ask("courseContent.exercises")
+    [name] = [name for name, it in exercises.items() if it["title"] == title]
+    if exercises[name]["kind"] == "predict":
+        answer_questions(student, name)
+    elif exercises[name]["kind"] == "break":
+        assert name not in student.ask("location.href")  # it is a hint
+        play_solution(student, name)
+    else:
+        student.write((EXERCISES / name / "solution.yaml").read_text())
+        student.sees(".c-editor-foot", "No errors")
+        student.choose("Check")
+    student.sees(".c-output", "Solved")
+    if exercises[name]["kind"] == "break":
+        student.choose("Start again")  # curiosity must cost no marks
+
+
+def download_work(student):
+    student.choose("Download my work")
+    file = student.downloads / f"{NAME}.fencepost.json"
+    student.eventually(lambda: file.exists() and file.stat().st_size, "no download")
+    return file
+
+
+def load_work(student, file):
+    picker = student.call("Runtime.evaluate", expression="document.getElementById('work-file')")
+    student.call("DOM.setFileInputFiles", files=[str(file)], objectId=picker["result"]["objectId"])
+
+
+def does_the_lab_and_gets_full_marks(student, fencepost):
+    student.ask("localStorage.clear()")
+    student.visit("teaching")
+    for page in student.ask("[...document.querySelectorAll('table a')].map(it => it.hash.slice(2))"):
+        student.visit(page)
+        if page.startswith("exercises"):
+            solve_open_exercise(student)
+        else:
+            student.until("document.querySelector('.c-diagram').naturalWidth")
+            student.choose("Run")
+            student.sees(".c-viewer", "Step 1 of")
+    student.click("#hand-in")
+    student.sees("h1", "Your work")
+    student.click("#student")
+    student.type(NAME)
+    folder = student.downloads / "class"
+    folder.mkdir(parents=True)
+    file = download_work(student).rename(folder / f"{NAME}_17_assignsubmission_file_lab.json")
+    run(fencepost, "grade", "--class", folder, "--csv", student.downloads / "marks.csv")
+    [row] = csv.DictReader((student.downloads / "marks.csv").read_text("utf-8-sig").splitlines())
+    assert (row["student"], row["total"], row["total_max"]) == (NAME, "21", "21"), row
+
+    # Another computer, on which somebody has begun one of the exercises.
+    student.ask("localStorage.clear()")
+    student.visit("exercises?name=recover-everything")
+    student.write("title: somebody else's")
+    student.visit("work")
+    load_work(student, student.downloads / "marks.csv")
+    student.sees(".c-bad", "Nothing was loaded")
+    load_work(student, file)
+    student.sees(".c-neutral", "Recover every committed snapshot")
+    student.choose("Use the file's")
+    student.sees("#progress", "6 of")
+    assert download_work(student).read_text() == file.read_text()
+
+
+def moves_and_logs_share_a_laptop_screen(student, _fencepost):
+    student.ask("localStorage.clear()")
+    lowest = """Math.max(...[...document.querySelectorAll('[data-move], .c-play .cluster > .card')]
+        .map(it => it.getBoundingClientRect().bottom + scrollY))"""
+    for name, exercise in student.ask("courseContent.exercises").items():
+        if exercise["kind"] != "break":
+            continue
+        student.visit(f"exercises?name={name}")
+        for move in winning_moves(name):
+            assert student.ask(lowest) <= 768, (name, move, student.ask(lowest))
+            assert "_" not in student.text("[data-move]"), student.text("[data-move]")
+            student.click(move)
+            student.settle()
+        student.sees(".c-output", "Solved")
+
+
+LAB = [does_the_lab_and_gets_full_marks, moves_and_logs_share_a_laptop_screen]
