@@ -56,11 +56,11 @@ Result<Cluster> Cluster::open(ClusterSettings settings, const Disks& disks,
       for (const auto& [name, there] : survivors->metadata.topics) {
         if (topic.name != name && do_names_collide(topic.name, name))
           return invalid_argument("topic " + topic.name + " collides with " + name +
-                                  ", which is there");
+                                  ", which already exists");
         const auto partition_count = static_cast<int>(there.partitions.size());
         if (topic.name == name && topic.partition_count != partition_count)
-          notes.push_back("topic " + name + " keeps its number of partitions, " +
-                          std::to_string(partition_count) + ", as the data directory has it");
+          notes.push_back("topic " + name + " keeps its partition count of " +
+                          std::to_string(partition_count) + " from the data directory");
       }
   Cluster cluster(std::make_unique<World>(std::move(settings), survivors ? &*survivors : nullptr));
   for (int id : cluster.broker_ids()) cluster.world_->replicas(id).follow_changes();

@@ -179,7 +179,7 @@ Result<BrokerFiles::Fate> BrokerFiles::fate_of(const TopicPartition& partition,
     if (topic == nullptr) return Fate::stray;
     topic_id = topic->id;
     storage_->replace(file, write_partition_metadata(topic_id));
-    notes.push_back(file + ": was empty; made anew from the cluster's metadata");
+    notes.push_back(file + ": was empty; recreated from the cluster's metadata");
   } else {
     const Result<Uuid> id = read_partition_metadata(bytes->text());
     if (!id) return malformed(file + " is damaged: " + id.error().text, id.error().offset);
@@ -223,7 +223,7 @@ Result<void> BrokerFiles::find_missing(const MetadataImage& image) const {
     if (offset > 0 && !kept_.contains(partition) &&
         hosts(image.find_partition(partition), broker_id_))
       return Error{ErrorKind::malformed,
-                   to_string(partition) + " is missing: it was on disk up to offset " +
+                   to_string(partition) + " is missing, although it had been synced up to offset " +
                        std::to_string(offset),
                    0,
                    {}};
@@ -236,7 +236,7 @@ void BrokerFiles::put_aside(const TopicPartition& partition, const Uuid& topic_i
   std::string name = name_aside(partition, topic_id, stray_suffix);
   for (int i = 2; storage_->exists(name); ++i)
     name = name_aside(partition, topic_id, "-" + std::to_string(i) + stray_suffix);
-  notes.push_back(to_string(partition) + ": no topic has this replica; put aside as " + name);
+  notes.push_back(to_string(partition) + ": this replica belongs to no topic; renamed to " + name);
   storage_->rename(to_string(partition), name);
   forget(partition);
 }

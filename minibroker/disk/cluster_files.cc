@@ -51,9 +51,9 @@ Result<Owners> read_owners(std::map<int, BrokerFiles>& brokers) {
                    {}};
     if (read->node_id != id)
       return refused(ErrorKind::malformed,
-                     where + " is that of broker " + std::to_string(read->node_id));
+                     where + " belongs to broker " + std::to_string(read->node_id));
     if (!owners.cluster_id.empty() && read->cluster_id != owners.cluster_id)
-      return refused(ErrorKind::malformed, where + " is that of another cluster");
+      return refused(ErrorKind::malformed, where + " belongs to another cluster");
     owners.cluster_id = read->cluster_id;
     owners.directory_ids[id] = read->directory_id;
   }
@@ -72,9 +72,9 @@ Result<void> adopt_features(const DurableMetadata& metadata, ClusterSettings& se
       return refused(ErrorKind::invalid_argument, std::string(feature.name) + " is at level " +
                                                       std::to_string(level) +
                                                       " in the data directory, which Kafka " +
-                                                      settings.era.name + " does not have");
+                                                      settings.era.name + " does not support");
     notes.push_back(std::string(feature.name) + " stays at level " + std::to_string(level) +
-                    ", as the data directory has it");
+                    ", as stored in the data directory");
   }
   for (const auto& [name, level] : metadata.feature_levels)
     if (std::ranges::none_of(settings.era.features(),
@@ -92,8 +92,8 @@ Result<void> adopt(const DurableMetadata& metadata, ClusterSettings& settings,
     broker_id_max = std::max(broker_id_max, address.id);
   if (broker_id_max > settings.broker_count)
     return refused(ErrorKind::invalid_argument,
-                   "the data directory is that of " + std::to_string(broker_id_max) +
-                       " brokers, not of " + std::to_string(settings.broker_count));
+                   "the data directory was written by " + std::to_string(broker_id_max) +
+                       " brokers, but this cluster has " + std::to_string(settings.broker_count));
   if (const TopicImage* topic = metadata.image->find_topic(transaction_state_topic))
     settings.transaction_state_log_num_partitions = static_cast<int>(topic->partitions.size());
   if (const TopicImage* topic = metadata.image->find_topic(consumer_offsets_topic))
@@ -136,7 +136,7 @@ Result<ClusterFiles> ClusterFiles::open(const Disks& disks, ClusterSettings& set
       if (files.has_partitions())
         return of_broker(
             id, refused(ErrorKind::malformed,
-                        "it has partitions, and " + to_string(metadata_partition) + " is missing"));
+                        "it has partitions, but " + to_string(metadata_partition) + " is missing"));
     return out;
   }
   const DurableMetadata& known = out.metadata_.metadata();

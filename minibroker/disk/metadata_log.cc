@@ -37,7 +37,7 @@ Result<void> apply(MetadataReplay& replay, const SharedBytes& value, const std::
   const Result<void> applied = replay.apply(value);
   if (applied.ok()) return {};
   Error error = applied.error();
-  error.text = path + " cannot be followed at offset " + std::to_string(offset) + ": " + error.text;
+  error.text = path + " cannot be replayed at offset " + std::to_string(offset) + ": " + error.text;
   return error;
 }
 
@@ -100,7 +100,7 @@ Beginning read_beginning(Storage& storage, const std::string& folder,
       out.replay = std::move(*replay);
       break;
     }
-    notes.push_back(replay.error().text + "; older records are read instead");
+    notes.push_back(replay.error().text + "; falling back to older records");
     if (!out.damage) out.damage = replay.error();
   }
   return out;

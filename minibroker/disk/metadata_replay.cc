@@ -49,7 +49,7 @@ ConfigMap* MetadataReplay::config_of(std::int8_t type, const std::string& name) 
 template <>
 Result<void> MetadataReplay::take_over(const TopicRecord& record) {
   if (image_.topics.contains(record.name) || image_.names_by_id.contains(record.topic_id))
-    return malformed("topic " + record.name + " is there already");
+    return malformed("topic " + record.name + " already exists");
   image_.topics[record.name] = {record.name, record.topic_id, {}, {}, 0};
   image_.names_by_id[record.topic_id] = record.name;
   return {};
@@ -70,11 +70,12 @@ Result<void> MetadataReplay::take_over(const PartitionRecord& record) {
   if (record.eligible_leader_replicas)
     image.eligible_leader_replicas = *record.eligible_leader_replicas;
   if (record.last_known_elr) image.last_known_leader = last_leader_of(*record.last_known_elr);
-  if (image.replicas.empty()) return malformed("a partition of " + (*topic)->name + " is nowhere");
+  if (image.replicas.empty())
+    return malformed("a partition of " + (*topic)->name + " has no replicas");
   const auto index = static_cast<std::size_t>(record.partition_id);
   if (record.partition_id < 0 || index > partitions.size())
     return malformed("partition " + std::to_string(record.partition_id) + " of " + (*topic)->name +
-                     " comes out of order");
+                     " is out of order");
   if (index == partitions.size())
     partitions.push_back(std::move(image));
   else
@@ -189,7 +190,8 @@ Result<void> MetadataReplay::take_over(const AccessControlEntryRecord& record) {
   if (!security::is_resource_type(record.resource_type) ||
       !security::is_pattern_type(record.pattern_type) ||
       !security::is_operation(record.operation) || !security::is_permission(record.permission_type))
-    return malformed("an access rule for " + record.principal + " with numbers unknown here");
+    return malformed("an ACL for " + record.principal +
+                     " has an unknown resource type, pattern type, operation or permission");
   acls_[record.id] = {static_cast<security::ResourceType>(record.resource_type),
                       static_cast<security::PatternType>(record.pattern_type),
                       record.resource_name,
@@ -202,8 +204,7 @@ Result<void> MetadataReplay::take_over(const AccessControlEntryRecord& record) {
 
 template <>
 Result<void> MetadataReplay::take_over(const RemoveAccessControlEntryRecord& record) {
-  if (acls_.erase(record.id) == 0)
-    return malformed("there is no access rule " + to_string(record.id));
+  if (acls_.erase(record.id) == 0) return malformed("there is no ACL " + to_string(record.id));
   return {};
 }
 
@@ -253,7 +254,7 @@ Result<void> MetadataReplay::apply(const SharedBytes& value) {
     return apply_as<RemoveAccessControlEntryRecord>(body, version);
   if (is(ClientQuotaRecord::info)) return apply_as<ClientQuotaRecord>(body, version);
   return Error{ErrorKind::unsupported_version,
-               "a record of type " + std::to_string(type) + " is not known here",
+               "a record of type " + std::to_string(type) + " is not supported",
                0,
                {}};
 }

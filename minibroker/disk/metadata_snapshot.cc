@@ -108,8 +108,8 @@ Result<std::vector<SharedBytes>> read_metadata_snapshot(const SharedBytes& file)
         values.push_back(record.value.value_or(SharedBytes()));
     }
   }
-  if (!has_header) return malformed("it does not begin as a snapshot does");
-  if (!has_footer) return malformed("the end of the snapshot is missing", file.size());
+  if (!has_header) return malformed("the snapshot header is missing");
+  if (!has_footer) return malformed("the snapshot footer is missing", file.size());
   return values;
 }
 

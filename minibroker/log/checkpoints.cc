@@ -24,7 +24,7 @@ std::string_view take_until(std::string_view& text, char separator) {
 Result<std::vector<std::string_view>> entry_lines(std::string_view text) {
   std::vector<std::string_view> lines;
   if (text.empty()) return lines;
-  if (take_until(text, '\n') != "0") return malformed("another version than 0 in the first line");
+  if (take_until(text, '\n') != "0") return malformed("the version in the first line is not 0");
   const std::string_view count = take_until(text, '\n');
   while (!text.empty()) lines.push_back(take_until(text, '\n'));
   const std::optional<std::size_t> expected = parse_number<std::size_t>(count);
@@ -95,7 +95,7 @@ SharedBytes write_partition_metadata(const Uuid& topic_id) {
 }
 
 Result<Uuid> read_partition_metadata(std::string_view text) {
-  if (take_until(text, '\n') != version_line) return malformed("another version than 0");
+  if (take_until(text, '\n') != version_line) return malformed("the version is not 0");
   const std::string_view line = take_until(text, '\n');
   const std::optional<Uuid> id = line.starts_with(topic_id_line)
                                      ? parse_uuid(line.substr(topic_id_line.size()))

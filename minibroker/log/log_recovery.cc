@@ -115,13 +115,13 @@ Result<void> Recovery::read_segments() {
   if (base_offsets.front() > rules_.log_start_offset)
     return damage(base_offsets.front(), 0,
                   "the log begins at offset " + std::to_string(rules_.log_start_offset) +
-                      ", the segments before this one are missing");
+                      ", but the segments before this one are missing");
   for (const std::int64_t base_offset : base_offsets) {
     if (!segments_.empty() && !is_joined(segments_.back(), base_offset)) {
       const SegmentFile& before = segments_.back();
       return damage(before.base_offset, before.file->size(),
                     "it ends at offset " + std::to_string(end_of(before)) +
-                        ", and the next segment begins at " + std::to_string(base_offset));
+                        ", but the next segment begins at " + std::to_string(base_offset));
     }
     Result<SharedBytes> file = storage_.read(path(base_offset, ".log"));
     if (!file) return file.error();
@@ -133,8 +133,8 @@ Result<void> Recovery::read_segments() {
   }
   if (end_of(segments_.back()) < rules_.recovery_point)
     return damage(segments_.back().base_offset, segments_.back().scan.good_bytes,
-                  "the log was on disk up to offset " + std::to_string(rules_.recovery_point) +
-                      " and ends at " + std::to_string(end_of(segments_.back())));
+                  "the log had been synced up to offset " + std::to_string(rules_.recovery_point) +
+                      ", but ends at " + std::to_string(end_of(segments_.back())));
   return {};
 }
 
@@ -146,8 +146,8 @@ Result<void> Recovery::check_end(const SegmentFile& segment, const SharedBytes& 
   if (!is_last || scan.is_misplaced || end_of(segment) < rules_.recovery_point ||
       has_batch_behind(file, scan.good_bytes, end_of(segment)))
     return damage(segment.base_offset, scan.good_bytes, scan.problem);
-  notes_.push_back(path(segment.base_offset, ".log") + ": cut at byte " +
-                   std::to_string(scan.good_bytes) + ", behind offset " +
+  notes_.push_back(path(segment.base_offset, ".log") + ": truncated at byte " +
+                   std::to_string(scan.good_bytes) + ", after offset " +
                    std::to_string(end_of(segment) - 1) + ": " +
                    std::to_string(file.size() - scan.good_bytes) + " bytes of a torn write");
   return {};
@@ -175,7 +175,7 @@ Result<void> Recovery::read_producers() {
   }
   restore_cleaned(producers);
   if (log_.restore_start(first, std::move(producers)) != protocol::ErrorCode::none)
-    return malformed(file + " is damaged: transactions begin where none can");
+    return malformed(file + " is damaged: an open transaction starts at an impossible offset");
   return {};
 }
 
@@ -208,7 +208,7 @@ std::vector<LeaderEpochs::Entry> Recovery::read_epochs() {
   if (bytes)
     if (Result<std::vector<LeaderEpochs::Entry>> epochs = read_leader_epochs(bytes->text()))
       return std::move(*epochs);
-  notes_.push_back(file + ": cannot be read; made anew from the batches");
+  notes_.push_back(file + ": cannot be read; rebuilt from the batches");
   return {};
 }
 

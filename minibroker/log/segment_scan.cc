@@ -32,7 +32,7 @@ SegmentScan scan_segment(const SharedBytes& file, std::int64_t base_offset, bool
     const SharedBytes rest = file.slice(scan.good_bytes, file.size() - scan.good_bytes);
     const Result<RecordBatchView> batch = RecordBatchView::open(rest);
     if (!batch)
-      scan.problem = "no whole batch: " + batch.error().text;
+      scan.problem = "incomplete batch: " + batch.error().text;
     else if (!batch->is_crc_valid())
       scan.problem = "the checksum of the batch is wrong";
     else if (!is_next(batch->header(), next_offset, has_gaps))

@@ -196,7 +196,8 @@ void World::send_by_rule(Message message, const sim::MessageFacts& facts) {
   record_request(message.connection, message.frame, rule ? &*rule : nullptr);
   if (!rule) return travel(std::move(message));
   const Correlation correlation{message.connection, message.correlation_id};
-  const std::string what = std::string(to_string(facts.api_key)) + " \"" + rule->name + "\"";
+  const std::string what =
+      std::string(to_string(facts.api_key)) + (rule->name.empty() ? "" : " \"" + rule->name + "\"");
   switch (rule->action) {
     case FaultAction::hold:
       note("held: " + what);

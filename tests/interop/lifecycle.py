@@ -54,7 +54,7 @@ def topics_that_cannot_be(fencepost):
     with tempfile.TemporaryDirectory() as folder:
         cluster = ClusterProcess(fencepost, "--data-dir", folder, "--topic", "a.b")
         assert cluster.end()[0] == 0
-        refused(fencepost, 2, "topic a_b collides with a.b, which is there", "--port", "0",
+        refused(fencepost, 2, "topic a_b collides with a.b, which already exists", "--port", "0",
                 "--data-dir", folder, "--topic", "a_b")
 
 

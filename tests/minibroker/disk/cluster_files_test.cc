@@ -366,7 +366,7 @@ TEST_CASE("What is damaged or missing on a disk is refused by name", "[disk]") {
   };
   CHECK(refusal_without("meta.properties") == "meta.properties of broker 1 is missing");
   CHECK(refusal_without("state-0") ==
-        "broker 1: state-0 is missing: it was on disk up to offset 2");
+        "broker 1: state-0 is missing, although it had been synced up to offset 2");
   CHECK(refusal_without("state-0/partition.metadata") ==
         "broker 1: state-0/partition.metadata is missing");
   (void)refusal_without("state-0/00000000000000000000.log");
@@ -428,7 +428,8 @@ TEST_CASE("A cluster is started as large as it was, and with features that it ca
   { FilesBench bench(disk, 3); }
   const FilesBench smaller(disk, 1);
   REQUIRE(smaller.refusal);
-  CHECK(smaller.refusal->text == "the data directory is that of 3 brokers, not of 1");
+  CHECK(smaller.refusal->text ==
+        "the data directory was written by 3 brokers, but this cluster has 1");
   ClusterSettings older = files_settings(3);
   older.era = era_3_9();
   const FilesBench aged(disk, older);
@@ -444,7 +445,7 @@ TEST_CASE("A topic that is there is not silently another than the one asked for"
   settings.topics.at(0).partition_count = 6;
   CHECK(FilesBench(disk, settings).notes ==
         std::vector<std::string>{
-            "topic state keeps its number of partitions, 1, as the data directory has it"});
+            "topic state keeps its partition count of 1 from the data directory"});
 }
 
 TEST_CASE("A topic made just before a power cut does not make the directory useless", "[disk]") {
@@ -507,7 +508,7 @@ TEST_CASE("A folder that belongs to no topic is put aside, not deleted", "[disk]
   REQUIRE_FALSE(bench.refusal);
   REQUIRE(bench.notes.size() == 1);
   CHECK(bench.notes.at(0).starts_with(
-      "broker 1: strange-0: no topic has this replica; put aside as strange-0."));
+      "broker 1: strange-0: this replica belongs to no topic; renamed to strange-0."));
   CHECK_FALSE(disk->exists("broker-1/strange-0"));
 }
 

@@ -156,7 +156,7 @@ TEST_CASE("A lost end is refused when it had been synced", "[log][recovery]") {
   rules.recovery_point = bench.log.log_end_offset();
   const auto refused = bench.recover(bench.disk, rules);
   REQUIRE_FALSE(refused.ok());
-  CHECK(refused.error().text.find("was on disk up to offset") != std::string::npos);
+  CHECK(refused.error().text.find("had been synced up to offset") != std::string::npos);
   CHECK(bench.recover(bench.disk).ok());
 }
 
