@@ -42,6 +42,14 @@ class Shell:
         output = self.run(words, *arguments, "--json", code=code).stdout
         return [json.loads(line) for line in output.splitlines()]
 
+    def paste(self, suggested, more="", code=0, environment=None):
+        """Gives a suggested command line to bash."""
+        line = suggested.replace("fencepost", '"$0"', 1) + " " + more
+        result = subprocess.run(["bash", "-c", line, self.fencepost], capture_output=True, text=True,
+                                timeout=120, check=False, env=environment)
+        assert code in (None, result.returncode), result
+        return result
+
     def play(self, steps, partitions=1):
         """Runs scenario steps on a new topic `a`; `run` gives every name a prefix."""
         with tempfile.NamedTemporaryFile("w", suffix=".yaml") as file:
