@@ -83,6 +83,15 @@ client_sources += files(
   'routing/shared_metadata.cc',
 )
 
+# The lag of a group.
+client_sources += files(
+  'admin/committed_offsets.cc',
+  'admin/group_lag.cc',
+  'admin/group_sample.cc',
+  'admin/lag_counts.cc',
+  'admin/log_bounds.cc',
+)
+
 client_lib = static_library('client', client_sources, override_options: one_unit,
   dependencies: [protocol, asio, dependency('cpp-httplib'), dependency('nlohmann_json'),
     dependency('re2')])

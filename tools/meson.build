@@ -109,5 +109,7 @@ tools_sources += files(
   'torture/quota.cc',
   'torture/simulated.cc',
   'commands/labs.cc',
+  'txn/lag_report.cc',
+  'txn/suggested_commands.cc',
 )
 tools_dependencies = [command_parts, labs, page]

@@ -16,9 +16,11 @@ namespace {
 constexpr int last_fetch_with_topic_names = 12;
 constexpr std::int32_t scan_fetch_bytes = 1 << 20;
 
-Task<protocol::FetchResponse> fetch_uncommitted(ClusterClient& cluster, TopicPartition partition,
-                                                std::int64_t offset, std::int32_t bytes_max) {
+Task<protocol::FetchResponse> fetch_unfiltered(ClusterClient& cluster, TopicPartition partition,
+                                               std::int64_t offset, std::int32_t bytes_max,
+                                               IsolationLevel isolation_level) {
   protocol::FetchRequest request;
+  request.isolation_level = static_cast<std::int8_t>(isolation_level);
   auto& topic = request.topics.emplace_back();
   topic.topic = partition.topic;
   auto& wanted = topic.partitions.emplace_back();
@@ -57,6 +59,9 @@ Result<FetchedBatches> batches_in(const protocol::FetchResponse& response,
     return malformed(step + " returned no partition");
   const auto& data = response.responses.front().partitions.front();
   FetchedBatches fetched{{}, data.high_watermark, data.last_stable_offset};
+  if (data.aborted_transactions)
+    for (const auto& it : *data.aborted_transactions)
+      fetched.aborted.emplace(it.first_offset, it.producer_id);
   if (!data.records) return fetched;
   Result<std::vector<protocol::RecordBatchView>> batches =
       protocol::open_batches(data.records->bytes);
@@ -67,22 +72,35 @@ Result<FetchedBatches> batches_in(const protocol::FetchResponse& response,
   return fetched;
 }
 
-}  // namespace
-
-Task<FetchedBatches> fetch_batches(ClusterClient& cluster, TopicPartition partition,
-                                   std::int64_t offset, std::int32_t bytes_max) {
+Task<FetchedBatches> fetch_from_log_start_on(ClusterClient& cluster, TopicPartition partition,
+                                             std::int64_t offset, std::int32_t bytes_max,
+                                             IsolationLevel isolation_level) {
   Result<protocol::FetchResponse> response =
-      co_await fetch_uncommitted(cluster, partition, offset, bytes_max);
+      co_await fetch_unfiltered(cluster, partition, offset, bytes_max, isolation_level);
   if (response.ok() && first_error(*response) == protocol::ErrorCode::offset_out_of_range) {
     Result<std::int64_t> start = co_await list_offset_within(
         cluster, partition, earliest_timestamp, IsolationLevel::read_uncommitted,
         cluster.options().connection.request_timeout);
     if (!start) co_return start.error();
     if (*start > offset)
-      response = co_await fetch_uncommitted(cluster, partition, *start, bytes_max);
+      response = co_await fetch_unfiltered(cluster, partition, *start, bytes_max, isolation_level);
   }
   if (!response) co_return response.error();
   co_return batches_in(*response, partition);
+}
+
+}  // namespace
+
+Task<FetchedBatches> fetch_batches(ClusterClient& cluster, TopicPartition partition,
+                                   std::int64_t offset, std::int32_t bytes_max) {
+  return fetch_from_log_start_on(cluster, std::move(partition), offset, bytes_max,
+                                 IsolationLevel::read_uncommitted);
+}
+
+Task<FetchedBatches> fetch_stable_batches(ClusterClient& cluster, TopicPartition partition,
+                                          std::int64_t offset, std::int32_t bytes_max) {
+  return fetch_from_log_start_on(cluster, std::move(partition), offset, bytes_max,
+                                 IsolationLevel::read_committed);
 }
 
 Task<void> scan_log(ClusterClient& cluster, TopicPartition partition, std::int64_t offset,

@@ -66,6 +66,7 @@ Task<FenceRisks> find_fence_risks(ClusterClient& cluster, const DescribedTransac
   FenceRisks risks;
   const std::vector<TopicPartition> partitions = transaction_partitions(transaction);
   if (transaction.state.transaction_state != "Ongoing" || partitions.empty()) co_return risks;
+  risks.last_activity_ms = transaction.state.transaction_start_time_ms;
   HangingScope scope;
   scope.partitions.insert(partitions.begin(), partitions.end());
   scope.age_min = Duration::max();  // Only the leaders' view is needed.
@@ -74,10 +75,13 @@ Task<FenceRisks> find_fence_risks(ClusterClient& cluster, const DescribedTransac
   for (const PartitionProducers& it : search->could_not_ask)
     if (is_retriable(*it.failure)) risks.leaderless.push_back(it.partition);
   std::ranges::sort(risks.leaderless);
-  for (const HangingTransaction& it : all_open(*search))
-    if (it.producer.producer_id == transaction.state.producer_id &&
-        it.producer.producer_epoch < transaction.state.producer_epoch)
+  for (const HangingTransaction& it : all_open(*search)) {
+    if (it.producer.producer_id != transaction.state.producer_id) continue;
+    if (it.producer.producer_epoch < transaction.state.producer_epoch)
       risks.with_earlier_records.push_back(it.partition);
+    else if (it.producer.last_timestamp > risks.last_activity_ms)
+      risks.last_activity_ms = it.producer.last_timestamp;
+  }
   co_return risks;
 }
 

@@ -2,6 +2,8 @@
 // APIs of KIP-664, the same facts are read from the logs.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "client/admin/hanging_transactions.h"
@@ -24,6 +26,8 @@ struct FenceRisks {
   std::vector<TopicPartition> leaderless;
   // They hold open records of an earlier epoch, which the abort marker would discard too.
   std::vector<TopicPartition> with_earlier_records;
+  // When the transaction began or last wrote, in Unix milliseconds; empty unless it is ongoing.
+  std::optional<std::int64_t> last_activity_ms = std::nullopt;
 };
 
 // Checks the partitions of an ongoing transaction, as far as the user may see them.

@@ -7,6 +7,13 @@
 
 namespace fencepost::client {
 
+std::vector<std::string> topic_names(const std::set<TopicPartition>& partitions) {
+  std::vector<std::string> names;
+  for (const TopicPartition& it : partitions)
+    if (names.empty() || names.back() != it.topic) names.push_back(it.topic);
+  return names;
+}
+
 Task<std::vector<TopicPartition>> list_partitions(ClusterClient& cluster, std::string topic) {
   std::vector<std::string> names(1, topic);
   Result<protocol::MetadataResponse> metadata = co_await cluster.refresh_metadata(std::move(names));
@@ -26,9 +33,7 @@ Task<std::vector<TopicPartition>> list_partitions(ClusterClient& cluster, std::s
 Task<std::vector<TopicPartition>> find_leaderless(ClusterClient& cluster,
                                                   std::vector<TopicPartition> partitions) {
   const std::set<TopicPartition> wanted(partitions.begin(), partitions.end());
-  std::vector<std::string> names;
-  for (const TopicPartition& it : wanted)
-    if (names.empty() || names.back() != it.topic) names.push_back(it.topic);
+  std::vector<std::string> names = topic_names(wanted);
   Result<protocol::MetadataResponse> metadata = co_await cluster.refresh_metadata(std::move(names));
   if (!metadata) co_return metadata.error();
   std::vector<TopicPartition> leaderless;

@@ -2,6 +2,7 @@
 // leader to be elected.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -11,6 +12,9 @@ namespace fencepost::client {
 
 inline constexpr const char* transaction_log_topic = "__transaction_state";
 inline constexpr const char* offsets_log_topic = "__consumer_offsets";
+
+// The topics of these partitions, each once.
+std::vector<std::string> topic_names(const std::set<TopicPartition>& partitions);
 
 // Lists the partitions of a topic in index order; never empty. Error refused: the topic does not
 // exist, or the user may not describe it.

@@ -26,6 +26,40 @@ public class RunbookApplication {
     return producer;
   }
 
+  static void send(KafkaProducer<String, String> producer, String topic, int partition, int count) {
+    for (int i = 0; i < count; ++i) producer.send(new ProducerRecord<>(topic, partition, "k", "v"));
+    producer.flush();
+  }
+
+  // Leaves the group "reports" with a different kind of lag on each partition.
+  static void lag(String bootstrap) throws Exception {
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+      for (String topic : List.of("audit", "payments", "stock"))
+        admin.createTopics(List.of(new NewTopic(topic, 2, (short) 1))).all().get();
+      var shop = begin(bootstrap, "shop");
+      send(shop, "payments", 0, 3);
+      shop.abortTransaction();
+      shop.beginTransaction();
+      for (int partition : List.of(0, 1)) send(shop, "audit", partition, 3);
+      send(shop, "payments", 1, 3);
+      shop.commitTransaction();
+      var plain = new KafkaProducer<>(Map.<String, Object>of("bootstrap.servers", bootstrap),
+          new StringSerializer(), new StringSerializer());
+      shop.beginTransaction();
+      for (int partition : List.of(0, 1)) {
+        send(plain, "stock", partition, 3);
+        send(shop, "stock", partition, 1);
+      }
+      admin.alterConsumerGroupOffsets("reports", Map.of(
+          new TopicPartition("audit", 0), new OffsetAndMetadata(4),
+          new TopicPartition("audit", 1), new OffsetAndMetadata(3),
+          new TopicPartition("payments", 0), new OffsetAndMetadata(0),
+          new TopicPartition("payments", 1), new OffsetAndMetadata(900),
+          new TopicPartition("stock", 0), new OffsetAndMetadata(1),
+          new TopicPartition("stock", 1), new OffsetAndMetadata(3))).all().get();
+    }
+  }
+
   public static void main(String[] arguments) throws Exception {
     String bootstrap = arguments[0];
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
@@ -49,6 +83,9 @@ public class RunbookApplication {
     checkout.commitTransaction();
     begin(bootstrap, "checkout");  // After a restart, DescribeTransactions hides the commit.
     reach("committed");
+
+    lag(bootstrap);
+    reach("lagging");
 
     consumer.subscribe(List.of("orders", "refunds"));
     var values = new ArrayList<String>();

@@ -4,41 +4,18 @@
 usage: real_operator.py FENCEPOST runbook|old-brokers
 PORT is the first of ten free ports (default 21500).
 """
-import contextlib
 import json
 import os
-import pathlib
 import re
 import shutil
 import subprocess
 import sys
-import tempfile
 
 import cases
 from operator_shell import LATE_WRITE, Shell, wait_for
+from real_broker import LAUNCHERS, ROOT, Processes
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-LAUNCHERS = ROOT / "tests/real-kafka"
 PORT = int(os.environ.get("PORT", "21500"))
-
-
-class Processes(contextlib.ExitStack):
-    """Kills its processes and removes their folder on exit."""
-
-    def __init__(self, version):
-        super().__init__()
-        fetched = subprocess.run([LAUNCHERS / "get", version], stdout=subprocess.PIPE, text=True,
-                                 check=False)
-        if fetched.returncode != 0:
-            sys.exit(77)
-        self.java = ["java", "-Xmx1g", "-cp", fetched.stdout.strip() + "/*"]
-        self.folder = pathlib.Path(self.enter_context(tempfile.TemporaryDirectory()))
-
-    def start(self, *command, **options):
-        options.setdefault("stdout", subprocess.DEVNULL)
-        process = self.enter_context(subprocess.Popen([str(it) for it in command], **options))
-        self.callback(process.kill)
-        return process
 
 
 def start_node(processes, node):
@@ -57,11 +34,17 @@ def play_page(shell):
     commands = re.findall(r"^    \$ fencepost (.*)\n((?:    [^$].*\n)+)", page, re.MULTILINE)
     assert len(commands) == page.count("$ fencepost") > 0
     for command, expected in commands:
-        output = shell.exactly(*command.split(), code=int(command.startswith("probe"))).stdout
+        result = shell.exactly(*command.split(), code=int(command.startswith("probe")))
+        output = result.stderr + result.stdout
         print(f"$ fencepost {command}\n{output}", end="")
         for line in expected.splitlines():
             pattern = " +".join(map(re.escape, line.split())).replace(r"\.\.\.", ".*")
             assert re.search(f"^{pattern}$", output, re.MULTILINE), line
+
+
+def blocked_partitions(shell, group):
+    rows = shell.rows("probe --group", group, code=1)
+    return [it["subject"] for it in rows if it["fact"] == "blocked by"]
 
 
 def runbook(shell):
@@ -96,7 +79,10 @@ def runbook(shell):
         shell.run("txn commit --topic refunds --partition 0 --start-offset 0 --yes", code=1)
 
         application.stdin.write(b"\n")
-        wait_for(lambda: shell.run("probe --group billing", code=1).stdout.count("blocked by") == 3)
+        wait_for(lambda: "stage lagging" in log.read_text())
+        assert blocked_partitions(shell, "reports") == ["stock-1"]
+        application.stdin.write(b"\n")
+        wait_for(lambda: len(blocked_partitions(shell, "billing")) == 3)
         play_page(shell)
         wait_for(lambda: "consumed order0 order1 order2 order3 order4 order5" in log.read_text())
         assert shell.committed_values("refunds") == []

@@ -4,7 +4,6 @@
 usage: transaction_commands.py FENCEPOST
 """
 import re
-import subprocess
 import sys
 import tempfile
 
@@ -44,10 +43,6 @@ class Cluster(Shell, ControlledCluster):
     def blocker(self, prefix):
         rows = self.rows("probe --group", prefix + "g", code=1)
         return {it["fact"]: it["value"] for it in rows if it["subject"] == prefix + "a-0"}
-
-    def confirm(self, suggested):
-        line = suggested.replace("fencepost", '"$0"', 1) + " --yes"
-        subprocess.run(["bash", "-c", line, self.fencepost], check=True, capture_output=True)
 
 
 def a_commit_without_its_marker_is_not_aborted(fencepost):
@@ -106,7 +101,7 @@ def probe_explains_unstable_offsets(fencepost):
         assert facts["blocked by"].startswith("unstable offsets"), facts
         assert facts["transaction"].startswith(prefix + "t "), facts
         assert re.match(verdict, facts["ends by itself"]), facts
-        cluster.confirm(facts["command"])
+        cluster.paste(facts["command"], "--yes")
         cluster.run("probe --group", prefix + "g")
 
 
@@ -201,7 +196,7 @@ def control_characters_are_escaped(fencepost):
     prefix = name.removesuffix(odd)
     facts = cluster.blocker(prefix)
     assert facts["blocked by"].startswith("an open transaction"), facts
-    cluster.confirm(facts["command"])
+    cluster.paste(facts["command"], "--yes")
     for result in [cluster.run("txn list"), cluster.run("txn list --json"),
                    cluster.run("txn fence", name), cluster.run("probe --transactional-id", name),
                    cluster.run("txn abort --transactional-id", name, code=1),

@@ -19,13 +19,18 @@ std::string metric(std::string_view type, std::string_view name, std::string_vie
 
 }  // namespace
 
-std::string partition_labels(const TopicPartition& partition, std::string_view more) {
-  std::string topic;
-  for (const char letter : escape_controls(partition.topic)) {
-    if (letter == '"' || letter == '\\') topic += '\\';
-    topic += letter;
+std::string label_value(std::string_view text) {
+  std::string quoted = "\"";
+  for (const char letter : escape_controls(text)) {
+    if (letter == '"' || letter == '\\') quoted += '\\';
+    quoted += letter;
   }
-  return fmt::format(R"({{topic="{}",partition="{}"{}}})", topic, partition.partition, more);
+  return quoted + '"';
+}
+
+std::string partition_labels(const TopicPartition& partition, std::string_view more) {
+  return fmt::format(R"({{topic={},partition="{}"{}}})", label_value(partition.topic),
+                     partition.partition, more);
 }
 
 std::string gauge(std::string_view name, std::string_view help, const Samples& samples) {

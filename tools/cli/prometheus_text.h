@@ -11,6 +11,8 @@ namespace fencepost::tools::prometheus {
 
 using Samples = std::map<std::string, double>;  // by labels
 
+// The text in double quotes, escaped as the value of a label.
+std::string label_value(std::string_view text);
 // {topic="t",partition="0"}, with `more` (such as `,phase="paused"`) before the brace.
 std::string partition_labels(const TopicPartition& partition, std::string_view more = {});
 

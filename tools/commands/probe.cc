@@ -1,6 +1,5 @@
-// `fencepost probe`: what fences a group and a transactional.id right now, in one table: group
-// state and epochs, transaction state and epoch, and on the snapshot partition the last stable
-// offset against the high watermark with whoever holds it back.
+// `fencepost probe`: the state of a group and why its lag is what it is, the state of a
+// transactional.id, and the open transactions of a partition.
 #include "tools/commands/probe.h"
 
 #include <fmt/format.h>
@@ -16,11 +15,13 @@
 #include "protocol/messages/consumer_group_describe.h"
 #include "protocol/messages/describe_groups.h"
 #include "tools/cli/cluster_command.h"
+#include "tools/cli/complain.h"
 #include "tools/cli/exit_code.h"
 #include "tools/cli/table.h"
 #include "tools/cli/topics.h"
 #include "tools/scenario/parse/values.h"
 #include "tools/txn/blocker_report.h"
+#include "tools/txn/lag_report.h"
 
 namespace fencepost::tools {
 
@@ -36,11 +37,14 @@ struct ProbeOptions {
   std::string transactional_id;
   std::string partition;
   bool is_json = false;
+  bool is_prometheus = false;
+  std::int64_t read_mib_max = client::GroupLagOptions().read_bytes_max >> 20;
 };
 
 struct Probe {
   Table table{{"Subject", "Fact", "Value"}, {}};
-  std::set<TopicPartition> assigned;  // to the members of the group
+  client::GroupLagOptions members;
+  std::optional<client::GroupLag> lag;
   int group_exit_code = exit_held;
   void add(const std::string& subject, const std::string& fact, std::string value) {
     table.rows.push_back({subject, fact, std::move(value)});
@@ -92,6 +96,8 @@ Task<bool> probe_consumer_group(ClusterClient& cluster, std::string group, Probe
   const std::string subject = "group " + group;
   probe->add(subject, "protocol", "consumer");
   probe->add(subject, "state", described.group_state);
+  probe->members.has_members = !described.members.empty();
+  probe->members.is_assignment_known = described.group_state == "Stable";
   probe->add(subject, "group epoch", std::to_string(described.group_epoch));
   probe->add(subject, "assignment epoch", std::to_string(described.assignment_epoch));
   for (const auto& member : described.members)
@@ -102,7 +108,7 @@ Task<bool> probe_consumer_group(ClusterClient& cluster, std::string group, Probe
   for (const auto& member : described.members)
     for (const auto& topic : member.assignment.topic_partitions)
       for (const std::int32_t index : topic.partitions)
-        probe->assigned.insert({topic.topic_name, index});
+        probe->members.assigned.insert({topic.topic_name, index});
   co_return true;
 }
 
@@ -113,7 +119,8 @@ Task<bool> probe_classic_group(ClusterClient& cluster, std::string group, Probe*
       co_await ask_coordinator(cluster, group, std::move(request));
   if (!answer) co_return answer.error();
   const std::string subject = "group " + group;
-  if (answer->groups.empty()) co_return Error{ErrorKind::malformed, "the answer lacks " + group};
+  if (answer->groups.empty())
+    co_return Error{ErrorKind::malformed, "the DescribeGroups response lacks " + group};
   const auto& described = answer->groups.front();
   if (described.error_code != ErrorCode::none) {
     probe->add(subject, "error", client::explained(described.error_code));
@@ -122,8 +129,9 @@ Task<bool> probe_classic_group(ClusterClient& cluster, std::string group, Probe*
   probe->add(subject, "protocol",
              described.protocol_data.empty() ? "classic" : "classic, " + described.protocol_data);
   probe->add(subject, "state", described.group_state);
+  probe->members.has_members = !described.members.empty();
   // No request tells the generation of a classic group.
-  probe->add(subject, "generation", "told to its members only");
+  probe->add(subject, "generation", "known only to its members");
   for (const auto& member : described.members)
     probe->add(subject, "member " + member.member_id,
                "instance " + or_none(member.group_instance_id) + ", client " + member.client_id +
@@ -131,7 +139,9 @@ Task<bool> probe_classic_group(ClusterClient& cluster, std::string group, Probe*
   if (described.protocol_type == "consumer")
     for (const auto& member : described.members)
       if (const auto assigned = client::decode_assignment(member.member_assignment))
-        probe->assigned.insert(assigned->begin(), assigned->end());
+        probe->members.assigned.insert(assigned->begin(), assigned->end());
+  probe->members.is_assignment_known =
+      described.group_state == "Stable" && !probe->members.assigned.empty();
   co_return described.group_state != "Dead";
 }
 
@@ -193,6 +203,25 @@ Task<bool> probe_partition(ClusterClient& cluster, TopicPartition partition, Pro
   co_return is_clear;
 }
 
+// Returns the exit code.
+Task<int> probe_lag(ClusterClient& cluster, const ProbeOptions* options, Probe* probe) {
+  probe->members.read_bytes_max = options->read_mib_max << 20;
+  Result<client::GroupLag> lag =
+      co_await client::measure_group_lag(cluster, options->group, probe->members);
+  client::GroupLag& measured = probe->lag.emplace();
+  if (lag.ok())
+    measured = std::move(*lag);
+  else
+    measured.unlisted = lag.error();
+  txn::add_lag_caveats(options->group, measured, probe->table);
+  if (!options->is_prometheus) {
+    Result<void> reported =
+        co_await txn::report_blockers(cluster, &options->cluster, &measured, &probe->table);
+    if (!reported) co_return reported.error();
+  }
+  co_return txn::lag_exit_code(measured);
+}
+
 Task<bool> probe_all(ClusterClient& cluster, const ProbeOptions* options, Probe* probe) {
   bool is_clear = true;
   if (!options->group.empty()) {
@@ -203,9 +232,11 @@ Task<bool> probe_all(ClusterClient& cluster, const ProbeOptions* options, Probe*
       if (!is_known) co_return is_known.error();
       is_clear = *is_known;
     }
-    Result<int> exit_code = co_await txn::report_blockers(
-        cluster, &options->cluster, options->group, probe->assigned, &probe->table);
+    Result<int> exit_code = co_await probe_lag(cluster, options, probe);
     if (!exit_code) co_return exit_code.error();
+    // Metrics have no row for the group's state, and a mistyped name must not look healthy.
+    if (!is_clear && options->is_prometheus && probe->lag && !probe->lag->unlisted)
+      probe->lag->unlisted = Error{ErrorKind::refused, "there is no group " + options->group};
     probe->group_exit_code = *exit_code;
   }
   if (!options->transactional_id.empty()) {
@@ -223,6 +254,23 @@ Task<bool> probe_all(ClusterClient& cluster, const ProbeOptions* options, Probe*
   co_return is_clear;
 }
 
+void print_probe(const ProbeOptions& options, const Probe& probe) {
+  if (options.is_prometheus) {
+    // An alert needs to see that a check failed, also when the cluster is unreachable.
+    client::GroupLag failed;
+    failed.unlisted = Error{ErrorKind::stalled, "the group could not be checked"};
+    fmt::print("{}", txn::lag_metrics(options.group, probe.lag.value_or(failed)));
+    if (!probe.lag) return;
+    for (const Error& gap : txn::lag_gaps(*probe.lag)) complain("fencepost probe: {}\n", gap.text);
+    return;
+  }
+  if (!probe.table.rows.empty())
+    fmt::print("{}", options.is_json ? to_json_lines(probe.table) : to_text(probe.table));
+  if (!probe.lag || probe.lag->partitions.empty()) return;
+  fmt::print("{}",
+             options.is_json ? txn::lag_json_lines(*probe.lag) : "\n" + txn::lag_text(*probe.lag));
+}
+
 int run(const ProbeOptions& options) {
   const bool is_partition_wrong =
       !options.partition.empty() && !scenario::parse_partition(options.partition);
@@ -237,8 +285,7 @@ int run(const ProbeOptions& options) {
   Probe probe;
   std::optional<Result<bool>> is_clear =
       (*command)->run(probe_all((*command)->cluster(), &options, &probe));
-  if (!probe.table.rows.empty())
-    fmt::print("{}", options.is_json ? to_json_lines(probe.table) : to_text(probe.table));
+  print_probe(options, probe);
   if (!is_clear) return exit_unreachable;
   if (!is_clear->ok()) return report_error("probe", is_clear->error());
   return **is_clear ? probe.group_exit_code : exit_not_held;
@@ -250,15 +297,29 @@ void add_probe(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<ProbeOptions>();
   CLI::App* probe =
       app.add_subcommand("probe",
-                         "Show what blocks a group, a transactional.id or a partition; exit code 1 "
-                         "if something is blocked, open or does not exist");
+                         "Explain a group's lag, or show a transactional.id or a partition; exit "
+                         "code 1 if something is blocked, open, missing or could not be checked");
   options->cluster.add_to(*probe);
-  probe->add_option("--group", options->group, "Explain why this consumer group is stuck");
+  CLI::Option* group = probe->add_option(
+      "--group", options->group, "Explain the lag of this consumer group, and show what blocks it");
   probe->add_option("--transactional-id", options->transactional_id,
                     "Show the state of this transactional.id");
   probe->add_option("--partition", options->partition,
                     "Show the open transactions of this partition, such as state-0");
   probe->add_flag("--json", options->is_json, "Print one JSON object per line");
+  probe
+      ->add_flag("--prometheus", options->is_prometheus,
+                 "Print the group's lag in the Prometheus text format")
+      ->needs(group)
+      ->excludes("--json")
+      ->excludes("--transactional-id")
+      ->excludes("--partition");
+  probe
+      ->add_option("--max-read-mib", options->read_mib_max,
+                   "MiB to read for counting the group's lag; beyond that the counts are estimates")
+      ->needs(group)
+      ->check(CLI::Range(0, 1 << 20))
+      ->capture_default_str();
   probe->callback([options, &exit_code] { exit_code = run(*options); });
 }
 

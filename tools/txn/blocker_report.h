@@ -1,19 +1,16 @@
-// The part of `fencepost probe --group` that explains why a group is stuck and what to run.
+// The part of `fencepost probe --group` that names the transactions which block the group, and says
+// what to do about each.
 #pragma once
 
-#include <set>
-#include <string>
-
+#include "client/admin/group_lag.h"
 #include "tools/cli/cluster_command.h"
 #include "tools/cli/table.h"
 
 namespace fencepost::tools::txn {
 
-// Adds rows of subject, fact and value to `table`, and returns the exit code: 1 when a partition is
-// blocked, else 3 when a broker was unavailable. Suggested commands repeat the connection options
-// except -X, which may hold passwords.
-client::Task<int> report_blockers(client::ClusterClient& cluster, const ClusterOptions* connection,
-                                  std::string group, std::set<TopicPartition> assigned,
-                                  Table* table);
+// Adds rows of subject, fact and value to `table`. It reads the logs for the decisions of hanging
+// transactions.
+client::Task<void> report_blockers(client::ClusterClient& cluster, const ClusterOptions* connection,
+                                   const client::GroupLag* lag, Table* table);
 
 }  // namespace fencepost::tools::txn

@@ -39,11 +39,11 @@ int list_once(const TxnOptions& options, ClusterCommand& command) {
   for (const auto& coordinator : *listed) {
     if (coordinator.failure)
       exit_code = std::max(
-          exit_code, report_missing(*coordinator.failure, "its transactions are missing here"));
+          exit_code, report_missing(*coordinator.failure, "its transactions are not listed"));
     if (!coordinator.unknown_states.empty())
       return refuse(
-          "txn", "--state: the brokers know no state " + coordinator.unknown_states.front() +
-                     "; Kafka's are Empty, Ongoing, PrepareCommit, PrepareAbort, CompleteCommit, "
+          "txn", "--state: unknown state " + coordinator.unknown_states.front() +
+                     "; use Empty, Ongoing, PrepareCommit, PrepareAbort, CompleteCommit, "
                      "CompleteAbort, Dead, PrepareEpochFence");
   }
   txn::print_table(options, list_table(*listed));
@@ -51,7 +51,7 @@ int list_once(const TxnOptions& options, ClusterCommand& command) {
   if (!offline) return offline.exit_code;
   if (offline->empty()) return exit_code;
   return report_missing({ErrorKind::stalled, "no leader for " + txn::abbreviated(*offline)},
-                        "their transactions are missing here");
+                        "their transactions are not listed");
 }
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include "tools/cli/complain.h"
 #include "tools/cli/topics.h"
 #include "tools/txn/running.h"
+#include "tools/txn/suggested_commands.h"
 #include "tools/txn/summaries.h"
 #include "tools/txn/tables.h"
 
@@ -96,6 +97,8 @@ std::string objection_to(const MarkerPlan& plan) {
   if (plan.type == client::MarkerType::commit) {
     if (!favors_commit(finding.decision))
       return "is not known to be committed: a commit marker could expose aborted records";
+  } else if (txn::has_no_records_left(plan.assessment.records)) {
+    // An abort marker discards nothing.
   } else if (favors_commit(finding.decision)) {
     return fmt::format(
         "was {}: an abort marker would discard its records, and `txn commit` keeps them",

@@ -68,6 +68,17 @@ bool warn_of_fence_risks(const std::string& name, const std::string& id,
   return !risks.leaderless.empty() || !risks.with_earlier_records.empty();
 }
 
+// Record timestamps may be event times, so an old one does not prove that the producer is dead.
+void warn_of_live_producer(const std::string& name, const std::string& id, std::int64_t idle_ms) {
+  constexpr std::int64_t active_ms = 60'000;
+  complain(
+      "fencepost {}: warning: the producer of {} {} active: its transaction began or last wrote {} "
+      "s ago, and will end by itself. Fencing discards the transaction and makes a running "
+      "producer fail\n",
+      name, id, idle_ms < active_ms ? "is" : "may still be",
+      std::max<std::int64_t>(idle_ms, 0) / 1000);
+}
+
 int fence_one(const TxnOptions& options, ClusterCommand& command, const std::string& name,
               const std::string& id, bool needs_open) {
   const auto risks = txn::ask(command, name, check_fence(command.cluster(), id, needs_open));
@@ -75,11 +86,14 @@ int fence_one(const TxnOptions& options, ClusterCommand& command, const std::str
   const bool needs_force = warn_of_fence_risks(name, id, *risks) && !options.is_forced;
   const std::vector<std::string> leaderless = txn::partition_names(risks->leaderless);
   if (!options.is_confirmed) {
-    txn::print_action(options,
-                      fmt::format("would fence the producer of {}; --yes{} does it", id,
-                                  needs_force ? " --force" : ""),
-                      {{"TransactionalId", "Outcome", "LeaderlessPartitions"},
-                       {{id, std::string("would fence"), leaderless}}});
+    const std::optional<std::int64_t> active_at = risks->last_activity_ms;
+    if (active_at) warn_of_live_producer(name, id, txn::wall_clock_ms(command) - *active_at);
+    txn::print_action(
+        options,
+        fmt::format("would fence the producer of {}; --yes{} does it", id,
+                    needs_force ? " --force" : ""),
+        {{"TransactionalId", "Outcome", "LeaderlessPartitions", "LastActivityMs"},
+         {{id, std::string("would fence"), leaderless, active_at ? Cell(*active_at) : Cell()}}});
     return exit_held;
   }
   if (needs_force) {

@@ -5,9 +5,11 @@
 #include <algorithm>
 
 #include "client/admin/decision.h"
+#include "protocol/base/terminal_text.h"
 #include "tools/cli/complain.h"
 #include "tools/txn/prometheus.h"
 #include "tools/txn/running.h"
+#include "tools/txn/suggested_commands.h"
 #include "tools/txn/summaries.h"
 #include "tools/txn/tables.h"
 
@@ -30,6 +32,39 @@ int report_search_gaps(const client::HangingSearch& search) {
   return exit_unreachable;
 }
 
+// Prints the table, with the command that ends each transaction which hangs for certain.
+void print_hanging(const TxnOptions& options, const std::vector<client::HangingTransaction>& shown,
+                   const std::vector<client::Assessment>& assessments, std::int64_t now_ms) {
+  Table table = with_assessments(hanging_table(shown, now_ms), assessments);
+  if (options.is_json)
+    table.columns.insert(table.columns.end(),
+                         {"Command", "CommandIfCommitted", "CommandIfAborted"});
+  std::string lines;
+  for (std::size_t i = 0; i < shown.size(); ++i) {
+    // `abort` and `commit` judge a producer that no coordinator lists by the same age.
+    const bool needs_age = !shown[i].described && options.age_min != TxnOptions().age_min;
+    const std::string age =
+        needs_age ? txn::option_text("--max-transaction-timeout", options.age_min) : "";
+    txn::Remedy remedy;
+    if (shown[i].is_certain)
+      remedy = txn::remedy_for(options.cluster, shown[i], assessments[i], age);
+    const bool is_guess = assessments[i].finding.decision == client::Decision::unknown &&
+                          !txn::has_no_records_left(assessments[i].records);
+    const char* usual = is_guess ? "to end it, unless it was committed" : "to end it";
+    for (const auto& [label, command] :
+         {std::pair(usual, remedy.command), std::pair("if it was committed", remedy.if_committed),
+          std::pair("if it was aborted", remedy.if_aborted)}) {
+      if (options.is_json) table.rows[i].push_back(command.empty() ? Cell() : Cell(command));
+      if (!command.empty())
+        lines +=
+            fmt::format("{} at offset {}, {}: {}\n", escape_controls(to_string(shown[i].partition)),
+                        shown[i].producer.current_txn_start_offset, label, command);
+    }
+  }
+  txn::print_table(options, table);
+  if (!options.is_json) fmt::print("{}", lines);
+}
+
 int find_hanging_once(const TxnOptions& options, const client::HangingScope& scope,
                       ClusterCommand& command) {
   const std::int64_t now_ms = txn::wall_clock_ms(command);
@@ -50,7 +85,7 @@ int find_hanging_once(const TxnOptions& options, const client::HangingScope& sco
     const auto assessed =
         txn::ask(command, find_hanging_name, client::assess_transactions(command.cluster(), shown));
     if (!assessed) return assessed.exit_code;
-    txn::print_table(options, with_assessments(hanging_table(shown, now_ms), *assessed));
+    print_hanging(options, shown, *assessed, now_ms);
     if (!options.is_json)
       say(fmt::format("{} partitions searched, {} open transactions, {} hanging{}",
                       search.partitions_searched, search.open_transactions, hanging,

@@ -1,0 +1,68 @@
+// Explains the lag of a consumer group, partition by partition. It blames a transaction only if the
+// group has reached it: an operator who is shown the wrong one fences a healthy producer.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "client/admin/group_blockers.h"
+#include "client/admin/lag_counts.h"
+#include "client/admin/log_bounds.h"
+
+namespace fencepost::client {
+
+struct GroupLagOptions {
+  std::set<TopicPartition> assigned;  // to the members of the group
+  // False for a group without members, whose topics are known only by their committed offsets.
+  bool has_members = true;
+  bool is_assignment_known = false;  // false during a rebalance
+  // For all partitions together. Reading also ends after the request timeout.
+  std::int64_t read_bytes_max = std::int64_t{64} << 20;
+};
+
+enum class LagVerdict {
+  caught_up,
+  only_markers_or_aborted,
+  behind,
+  no_member,
+  no_committed_offset,
+  waiting_for_transaction,
+  hanging_transaction,
+  unchecked_transaction,  // the group has reached one, and it is not known whether that hangs
+  offset_out_of_range,
+  unknown,
+};
+
+struct PartitionLag {
+  TopicPartition partition;
+  std::optional<std::int64_t> committed_offset;
+  std::optional<LogBounds> bounds;  // empty if ListOffsets failed
+  // Offsets from the committed offset, or else from the log start, up to the high watermark. It is
+  // the sum of `counts` and `behind_transaction`.
+  std::int64_t lag = 0;
+  std::int64_t behind_transaction = 0;  // offsets from the last stable offset on
+  LagCounts counts;
+  // Why the log could not be read. `counts.readable` is then an upper bound.
+  std::optional<Error> read_failure;
+  // The first hanging transaction of the partition that does not block the group yet.
+  std::optional<HangingTransaction> hanging_ahead;
+  LagVerdict verdict = LagVerdict::unknown;
+};
+
+struct GroupLag {
+  std::vector<PartitionLag> partitions;
+  // Its `unchecked` has only the failures that could hide a blocked partition.
+  GroupBlockers blocking;
+  std::optional<Error> unlisted;  // why partitions may be missing
+  bool has_admin_apis = true;     // false if the brokers lack APIs of KIP-664
+};
+
+// Checks the assigned partitions and those with a committed or pending offset. It takes a second
+// longer when a transaction is open. Errors: those of fetch_committed_offsets().
+Task<GroupLag> measure_group_lag(ClusterClient& cluster, std::string group,
+                                 GroupLagOptions options);
+
+}  // namespace fencepost::client

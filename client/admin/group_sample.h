@@ -1,0 +1,41 @@
+// A group's offsets, the ends of its partitions and their open transactions at one moment. A check
+// that fails is recorded, so that the caller can decide whether it matters.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "client/admin/committed_offsets.h"
+#include "client/admin/group_blockers.h"
+#include "client/admin/log_bounds.h"
+
+namespace fencepost::client {
+
+using TransactionsByStart = std::map<std::int64_t, HangingTransaction>;
+
+struct GroupSample {
+  CommittedOffsets committed;
+  BoundsByPartition bounds;
+  TopicPartition offsets_log;  // the group's partition of __consumer_offsets; -1 if not known
+  std::map<TopicPartition, TransactionsByStart> open;
+  std::map<TopicPartition, Error> unsearched;  // why their open transactions are not known
+};
+
+// Errors: those of fetch_committed_offsets() and list_log_bounds().
+Task<GroupSample> sample_group(ClusterClient& cluster, std::string group,
+                               std::set<TopicPartition> assigned);
+
+// Finds the open transactions of an `unsearched` partition in the logs, if the reason is that the
+// brokers lack the APIs of KIP-664.
+asio::awaitable<void> search_logs_instead(ClusterClient& cluster, TopicPartition partition,
+                                          GroupSample* sample);
+
+// Reads for which partitions a transaction in the offsets log has offsets of the group. Errors are
+// those of scan_log().
+Task<std::set<TopicPartition>> read_pending_offsets(ClusterClient& cluster, std::string group,
+                                                    HangingTransaction transaction);
+
+}  // namespace fencepost::client
