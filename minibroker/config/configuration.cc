@@ -229,7 +229,7 @@ std::string wanted(const ConfigKey& key) {
     case ConfigType::list:
     case ConfigType::class_name:
     case ConfigType::password:
-      return "one of Kafka's words for it";
+      return "one of the values that Kafka documents for it";
   }
   return "another value";
 }
@@ -267,6 +267,9 @@ Result<void> configure(ClusterSettings& settings, std::string_view name, std::st
   const ConfigKey* known = find_config_key(broker_config_keys(), name, settings.era);
   const ConfigurationKey* key = find_key(name);
   if (key == nullptr && known == nullptr) {
+    if (std::ranges::count(key_names(), name) > 0)
+      return invalid_argument("Kafka " + settings.era.name + " has no broker configuration key '" +
+                              std::string(name) + "'; it belongs to other releases");
     return invalid_argument("unknown broker configuration key '" + std::string(name) + "'" +
                             did_you_mean(name, key_names()));
   }

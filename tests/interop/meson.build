@@ -11,6 +11,8 @@ test('control', find_program('control.py'), args: [fencepost],
   suite: 'interop', env: interop_environment, timeout: 120)
 test('transaction_commands', find_program('transaction_commands.py'), args: [fencepost],
   suite: 'interop', env: interop_environment, timeout: 240)
+test('group_lag', find_program('group_lag.py'), args: [fencepost],
+  suite: 'interop', env: interop_environment, timeout: 300)
 test('page', find_program('page.py'), args: [fencepost],
   suite: 'interop', env: interop_environment, timeout: 300)
 # The server answers as the minibroker in the process of conform does, whatever the wire does to it.
@@ -41,6 +43,10 @@ if get_option('b_sanitize') == 'none'
     suite: 'interop', timeout: 240)
   test('refusals', find_program('refusals.py'), args: [fencepost],
     suite: 'interop', env: interop_environment, timeout: 240, priority: 1)
+  foreach name : ['lag_histories', 'serve_settings']
+    test(name, find_program(name + '.py'), args: [fencepost],
+      suite: 'interop', env: interop_environment, timeout: 300)
+  endforeach
   test('worker', find_program('worker.py'), args: [fencepost],
     suite: 'interop', env: interop_environment, timeout: 240)
   # Sessions as short as a real broker allows for members of the classic protocol.

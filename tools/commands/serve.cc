@@ -21,7 +21,6 @@
 
 #include "client/network/address.h"
 #include "minibroker/config/configuration.h"
-#include "minibroker/controller/topic_configuration.h"
 #include "minibroker/era.h"
 #include "minibroker/server/addresses.h"
 #include "minibroker/server/server.h"
@@ -34,6 +33,8 @@
 #include "tools/scenario/report/timeline/live_timeline.h"
 #include "tools/serve/configured_listeners.h"
 #include "tools/serve/configured_security.h"
+#include "tools/serve/configured_topics.h"
+#include "tools/serve/health_check.h"
 #include "tools/serve/security_options.h"
 
 namespace fencepost::tools {
@@ -41,7 +42,6 @@ namespace fencepost::tools {
 namespace {
 
 using minibroker::ClusterSettings;
-using minibroker::TopicSettings;
 using minibroker::server::Fsync;
 using minibroker::server::Server;
 using minibroker::server::ServerSettings;
@@ -71,28 +71,13 @@ struct ServeOptions {
   bool ends_with_stdin = false;
   bool is_quiet = false;
   bool is_debug = false;
+  bool checks_health = false;
+  std::string address_file;
 };
 
 Fsync fsync_named(std::string_view name) {
   if (name == "always") return Fsync::always;
   return name == "never" ? Fsync::never : Fsync::interval;
-}
-
-// "orders", "orders:6" or "orders:6:3": name, partitions, replicas.
-Result<TopicSettings> topic_of(const std::string& text, const ClusterSettings& settings) {
-  const std::vector<std::string> parts = split_at(text, ':');
-  TopicSettings topic;
-  topic.name = parts[0];
-  topic.partition_count =
-      parts.size() > 1 ? parse_number<int>(parts[1]).value_or(0) : settings.num_partitions;
-  topic.replication_factor = parts.size() > 2 ? parse_number<int>(parts[2]).value_or(0)
-                                              : settings.default_replication_factor;
-  const bool has_counts = topic.partition_count > 0 && topic.replication_factor > 0;
-  if (topic.name.empty() || parts.size() > 3 || !has_counts) {
-    return invalid_argument(fmt::format(
-        "'{}' is not a topic; write name, name:partitions or name:partitions:replicas", text));
-  }
-  return topic;
 }
 
 Result<BrokerProperties> gather_properties(const ServeOptions& options) {
@@ -110,24 +95,33 @@ Result<BrokerProperties> gather_properties(const ServeOptions& options) {
   return properties;
 }
 
-Result<void> apply_properties(const ServeOptions& options, ClusterSettings& cluster,
-                              ServerSettings& server) {
-  Result<BrokerProperties> properties = gather_properties(options);
-  if (!properties) return properties.error();
+Result<void> set_listeners(const ServeOptions& options, BrokerProperties& properties,
+                           ServerSettings& server) {
   // By itself, -c moves no listener: command lines of the first release must stay on loopback.
   BrokerProperties none;
   const bool is_plain = options.properties_file.empty() && !options.reads_environment &&
                         options.security.listeners.empty() && options.advertised_listeners.empty();
-  auto listeners = configured_listeners(is_plain ? none : *properties,
+  auto listeners = configured_listeners(is_plain ? none : properties,
                                         {options.security.listeners, options.advertised_listeners,
                                          options.host, options.port, options.reads_environment});
   if (!listeners) return listeners.error();
   server.listeners = std::move(*listeners);
+  return {};
+}
+
+Result<void> apply_properties(const ServeOptions& options, ClusterSettings& cluster,
+                              ServerSettings& server) {
+  Result<BrokerProperties> properties = gather_properties(options);
+  if (!properties) return properties.error();
+  if (Result<void> set = set_listeners(options, *properties, server); !set) return set;
   if (Result<void> secured = apply(options.security, cluster, server); !secured) return secured;
   if (Result<void> secured = configure_security(*properties, cluster, server); !secured)
     return secured;
-  const Result<std::vector<std::string>> warnings = properties->configure(cluster);
+  const std::vector<std::string> topics = use_variable_topics(*properties);
+  Result<std::vector<std::string>> warnings = properties->configure(cluster);
   if (!warnings) return warnings.error();
+  if (Result<void> added = add_option_topics(options.topics, cluster); !added) return added;
+  add_variable_topics(topics, cluster, *warnings);
   for (const std::string& line : *warnings) complain("fencepost serve: {}\n", line);
   return {};
 }
@@ -146,13 +140,6 @@ Result<ClusterSettings> cluster_settings(const ServeOptions& options, ServerSett
     }
   }
   if (Result<void> set = apply_properties(options, settings, server); !set) return set.error();
-  for (const std::string& text : options.topics) {
-    Result<TopicSettings> topic = topic_of(text, settings);
-    if (!topic.ok()) return topic.error();
-    settings.topics.push_back(std::move(*topic));
-  }
-  for (const auto& [index, problem] : minibroker::topic_problems(settings))
-    return invalid_argument("--topic " + options.topics[index] + ": " + problem);
   return settings;
 }
 
@@ -164,6 +151,8 @@ Result<client::Address> address_of(const std::string& option, const std::string&
 
 // "broker.example", or "localhost:32768" where a container's port has another number outside.
 Result<void> advertise(const std::string& text, ServerSettings& settings) {
+  if (const Result<void> checked = reject_placeholder(text); !checked)
+    return invalid_argument("--advertised-host: " + checked.error().text);
   settings.advertised_host = text;
   // An IPv6 address has more colons, or brackets.
   if (std::ranges::count(text, ':') != 1 && !text.starts_with('[')) return {};
@@ -249,7 +238,29 @@ void raise_file_limit() {
   (void)::setrlimit(RLIMIT_NOFILE, &limit);
 }
 
+Result<void> check_server(const ServeOptions& options) {
+  ServerSettings server;
+  server.listeners = read_address_file(options.address_file);
+  if (server.listeners.empty()) {
+    Result<BrokerProperties> properties = gather_properties(options);
+    if (!properties) return properties.error();
+    if (Result<void> set = set_listeners(options, *properties, server); !set) return set;
+  }
+  if (server.listeners.empty())
+    server.listeners.push_back(
+        {.host = options.host.value_or(server.host), .port = options.port.value_or(server.port)});
+  return check_health(server.listeners);
+}
+
+// Container engines know only the exit codes 0 and 1.
+int report_health(const ServeOptions& options) {
+  const Result<void> checked = check_server(options);
+  if (!checked) complain("fencepost serve: unhealthy: {}\n", checked.error().text);
+  return checked.ok() ? exit_held : exit_not_held;
+}
+
 int serve(const ServeOptions& options) {
+  if (options.checks_health) return report_health(options);
   tune_heap_for_logs();
   raise_file_limit();
   ServerSettings settings;
@@ -271,8 +282,13 @@ int serve(const ServeOptions& options) {
     settings.debug = [](std::string_view line) { complain("{}\n", line); };
   }
   const std::string control_host = settings.control_host;
-  Result<Server> server = Server::listen(std::move(*cluster), std::move(settings));
+  Result<Server> server = Server::listen(std::move(*cluster), settings);
   if (!server.ok()) return report(server.error());
+  if (!options.address_file.empty())
+    if (const auto written =
+            write_address_file(options.address_file, settings, server->listeners());
+        !written)
+      complain("fencepost serve: {}\n", written.error().text);
   if (options.is_json)
     print_addresses(*server, control_host);
   else if (!options.is_quiet)
@@ -322,6 +338,14 @@ void add_property_options(CLI::App& command, ServeOptions& options) {
       .add_option("--advertised-listener", options.advertised_listeners,
                   "NAME://HOST:PORT to advertise to the clients of one listener")
       ->allow_extra_args(false);
+  command.add_flag("--health-check", options.checks_health,
+                   "Do not serve; exit with 0 if the server with these options is running, or else "
+                   "with 1. Needs no credentials");
+  command
+      .add_option(
+          "--address-file", options.address_file,
+          "File where the server writes its listening addresses, and --health-check reads them")
+      ->envname("FENCEPOST_ADDRESS_FILE");
 }
 
 }  // namespace
@@ -348,7 +372,10 @@ void add_serve(CLI::App& app, int& exit_code) {
       ->allow_extra_args(false);
   command->add_option("-c,--config", options->configuration, "Broker setting, as key=value")
       ->allow_extra_args(false);
-  command->add_option("--topic", options->topics, "Topic to create: name[:partitions[:replicas]]")
+  command
+      ->add_option("--topic", options->topics,
+                   "Topic to create: name[:partitions[:replicas]][:key=value,...], such as "
+                   "state:3:1:cleanup.policy=compact")
       ->allow_extra_args(false);
   add_property_options(*command, *options);
   add_security_options(*command, options->security);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <string_view>
+#include <utility>
 
 #include "client/settings/properties.h"
 #include "client/settings/text_file.h"
@@ -10,6 +11,7 @@
 #include "minibroker/config/configuration.h"
 #include "protocol/base/nearest.h"
 #include "protocol/base/text.h"
+#include "tools/serve/broker_values.h"
 
 namespace fencepost::tools {
 
@@ -27,21 +29,37 @@ std::string key_of_variable(std::string_view name) {
   return lower_case(key);
 }
 
-// Keys of the JVM, ZooKeeper, a vendor or an image's start script. They are no typing mistakes.
+// Keys of the JVM, a vendor, an image's start script or a Kubernetes service. They are no typing
+// mistakes.
 bool is_foreign_broker_key(std::string_view key) {
-  constexpr std::array prefixes{
-      "client.listener.", "cluster.id", "confluent.", "enable.kraft", "jmx.",      "kraft.",
-      "listener.name.",   "log4j.",     "tls.",       "tools.",       "zookeeper."};
+  constexpr std::array prefixes{"client.listener.",
+                                "cluster.id",
+                                "confluent.",
+                                "controller.user",
+                                "controller.password",
+                                "enable.kraft",
+                                "home",
+                                "jmx.",
+                                "kraft.",
+                                "listener.name.",
+                                "log4j.",
+                                "port.",
+                                "service.",
+                                "tls.",
+                                "tools.",
+                                "version"};
   return key.ends_with("opts") ||
          std::ranges::any_of(prefixes, [&](const char* it) { return key.starts_with(it); });
 }
 
-std::string supported_value(const minibroker::ConfigKey* key, const std::string& value) {
-  // ZooKeeper's authorizer enforces the same ACLs.
-  if (value == "kafka.security.authorizer.AclAuthorizer")
-    return "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
-  return key == nullptr ? value : minibroker::canonical_config_value(*key, value);
-}
+// Debezium's and Spotify's images take these without a prefix.
+constexpr std::array<std::pair<std::string_view, const char*>, 5> unprefixed_variables{{
+    {"ADVERTISED_HOST", "advertised.host.name"},
+    {"ADVERTISED_HOST_NAME", "advertised.host.name"},
+    {"ADVERTISED_PORT", "advertised.port"},
+    {"CREATE_TOPICS", "create.topics"},
+    {"HOSTNAME_COMMAND", "hostname.command"},
+}};
 
 }  // namespace
 
@@ -64,6 +82,11 @@ Result<void> BrokerProperties::add_file(const std::string& path) {
 void BrokerProperties::add_environment(const std::vector<std::string>& variables) {
   constexpr std::string_view plain = "KAFKA_";
   constexpr std::string_view bitnami = "KAFKA_CFG_";
+  for (const auto& [name, key] : unprefixed_variables)
+    for (const std::string_view variable : variables)
+      if (variable.starts_with(name) && variable.substr(name.size()).starts_with('=') &&
+          variable.size() > name.size() + 1)
+        put(key, std::string(trimmed(variable.substr(name.size() + 1))), std::string(name));
   for (const std::string_view prefix : {plain, bitnami})
     for (const std::string& variable : variables) {
       const std::size_t equals = variable.find('=');
@@ -71,8 +94,11 @@ void BrokerProperties::add_environment(const std::vector<std::string>& variables
       if (prefix == plain && variable.starts_with(bitnami)) continue;
       const std::string name = variable.substr(0, equals);
       // Compose turns an unset ${VARIABLE} into an empty value.
-      const std::string value(trimmed(std::string_view(variable).substr(equals + 1)));
-      if (!value.empty()) put(key_of_variable(name.substr(prefix.size())), value, name);
+      std::string value = variable.substr(equals + 1);
+      if (!name.ends_with("_SEPARATOR")) value = std::string(trimmed(value));
+      // Kubernetes and Docker links set KAFKA_PORT for a service that is called kafka.
+      if (value.empty() || (name == "KAFKA_PORT" && value.starts_with("tcp://"))) continue;
+      put(key_of_variable(name.substr(prefix.size())), value, name);
     }
 }
 
@@ -110,6 +136,15 @@ std::vector<std::string> BrokerProperties::use_list(const std::string& key) {
   return items;
 }
 
+std::string BrokerProperties::origin(const std::string& key) const {
+  const auto found = entries_.find(key);
+  return found == entries_.end() ? std::string() : found->second.origin;
+}
+
+void BrokerProperties::warn(const std::string& key, const std::string& text) {
+  warnings_.push_back(problem(key, text).text);
+}
+
 Error BrokerProperties::problem(const std::string& key, const std::string& text) const {
   const auto found = entries_.find(key);
   if (found == entries_.end() || found->second.origin.empty()) return invalid_argument(text);
@@ -120,21 +155,27 @@ Result<std::vector<std::string>> BrokerProperties::configure(
     minibroker::ClusterSettings& settings) const {
   std::vector<std::string_view> names;
   for (const minibroker::ConfigKey& it : minibroker::broker_config_keys()) names.push_back(it.name);
-  std::vector<std::string> warnings;
+  std::vector<std::string> warnings = warnings_;
   std::vector<std::string> idle;
   for (const auto& [key, entry] : entries_) {
-    const auto* known = find_config_key(minibroker::broker_config_keys(), key, settings.era);
+    const bool is_known = is_broker_key_of_any_release(key);
     const bool is_override = entry.origin.empty();
     const bool takes_effect = minibroker::takes_effect(key);
-    if (takes_effect || (!entry.is_used && (known != nullptr || is_override))) {
-      const std::string value = is_override ? entry.value : supported_value(known, entry.value);
-      if (const Result<void> set = minibroker::configure(settings, key, value); !set)
-        return problem(key, set.error().text);
+    // Starting without the authorizer would allow what it forbids.
+    if (is_known && key != "authorizer.class.name" && entry.value.find("${") != std::string::npos &&
+        entries_.contains("config.providers")) {
+      warnings.push_back(problem(key, "ignoring " + key + ": config providers are not run").text);
+      continue;
+    }
+    if (takes_effect || (!entry.is_used && (is_known || is_override))) {
+      const Result<std::string> warning = apply_broker_setting(settings, key, entry.value);
+      if (!warning) return problem(key, warning.error().text);
+      if (!warning->empty()) warnings.push_back(problem(key, *warning).text);
     }
     if (takes_effect || entry.is_used) continue;
     if (is_override)
       warnings.push_back(key + " has no effect here");
-    else if (std::ranges::count(names, key) > 0 || is_foreign_broker_key(key))
+    else if (is_known || is_foreign_broker_key(key))
       idle.push_back(key);
     else  // Kafka starts in spite of an unknown key.
       warnings.push_back(entry.origin + ": ignoring the unknown key " + client::quoted_value(key) +

@@ -26,6 +26,10 @@ class BrokerProperties {
   std::string use(const std::string& key);
   // The same for a comma-separated list, without empty items.
   std::vector<std::string> use_list(const std::string& key);
+  // "KAFKA_PORT" or "server.properties, line 3"; empty for -c and for a key that is not set.
+  [[nodiscard]] std::string origin(const std::string& key) const;
+  // Adds a warning that names where the key was set. configure() returns it.
+  void warn(const std::string& key, const std::string& text);
   // An error that names where the key was set.
   [[nodiscard]] Error problem(const std::string& key, const std::string& text) const;
 
@@ -41,6 +45,7 @@ class BrokerProperties {
   };
 
   std::map<std::string, Entry> entries_;
+  std::vector<std::string> warnings_;
 };
 
 }  // namespace fencepost::tools

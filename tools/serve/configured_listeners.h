@@ -20,6 +20,10 @@ struct ListenerOptions {
   bool is_container = false;        // without `listeners`, bind all interfaces as the images do
 };
 
+// Error invalid_argument names a placeholder such as ${HOST_IP} or _{HOSTNAME_COMMAND}, which a
+// shell, a template or an image's start script should have replaced.
+Result<void> reject_placeholder(const std::string& address);
+
 // Empty if nothing configures a listener. Errors: invalid_argument, with the setting's origin.
 Result<std::vector<minibroker::server::ListenerSettings>> configured_listeners(
     BrokerProperties& properties, const ListenerOptions& options);

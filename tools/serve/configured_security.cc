@@ -68,7 +68,8 @@ Result<void> configure_sasl(BrokerProperties& properties, PasswordsByUser& users
       add_jaas_users(*entry, users);
     }
   }
-  if (has_listener_mechanisms) properties.put(mechanisms_key, join(mechanisms, ","), "");
+  if (has_listener_mechanisms)
+    properties.put(mechanisms_key, join(mechanisms, ","), properties.origin(mechanisms_key));
   for (const auto& [names_key, passwords_key] :
        {std::pair("client.users", "client.passwords"),
         std::pair("inter.broker.user", "inter.broker.password")}) {
