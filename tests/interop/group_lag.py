@@ -73,9 +73,9 @@ def each_cause_of_lag_has_its_verdict(broker):
         assert (report["verdict"], split(report)) == (verdict, counts), report
         assert (report["committedOffset"], report["lag"]) == (offset, 10 - offset), report
         assert (report["lastStableOffset"], report["highWatermark"]) == (10, 10), report
-    assert broker.probe("causes", 2000, code=1)["value"].endswith("beyond its end")
+    assert broker.probe("causes", 2000)["value"].endswith("beyond its end")
     broker.delete_before("causes", 4)
-    report = broker.probe("causes", 1, code=1)
+    report = broker.probe("causes", 1)
     assert (report["verdict"], split(report)) == ("offset_out_of_range", [1, 2, 3, 3, 0]), report
 
 

@@ -68,7 +68,7 @@ def recorded(name):
 
 def topics_of(server):
     """Partition count, replication factor and own settings, by name."""
-    admin = Administration(FENCEPOST, "%s:%d" % server.address)
+    admin = Administration(FENCEPOST, f"127.0.0.2:{server.address[1]}")
     listed = admin.ask("Metadata", 3, 9, {
         "topics": None, "allowAutoTopicCreation": False, "includeClusterAuthorizedOperations": False,
         "includeTopicAuthorizedOperations": False})

@@ -31,7 +31,7 @@ VerdictWords verdict_words(LagVerdict verdict) {
     case LagVerdict::behind:
       return {"behind", "the consumer is behind"};
     case LagVerdict::no_member:
-      return {"no_member", "behind, and the group has no member for this partition"};
+      return {"no_member", "behind; for this partition the group has no member"};
     case LagVerdict::no_committed_offset:
       return {"no_committed_offset", "no offset is committed; counted from the log start"};
     case LagVerdict::waiting_for_transaction:
@@ -121,10 +121,7 @@ std::vector<Error> lag_gaps(const client::GroupLag& lag) {
 }
 
 int lag_exit_code(const client::GroupLag& lag) {
-  if (!lag.blocking.blockers.empty() ||
-      std::ranges::count(lag.partitions, LagVerdict::offset_out_of_range, &PartitionLag::verdict) >
-          0)
-    return exit_not_held;
+  if (!lag.blocking.blockers.empty()) return exit_not_held;
   int exit_code = exit_held;
   for (const Error& gap : lag_gaps(lag))
     exit_code = std::max(exit_code, is_retriable(gap) ? exit_unreachable : exit_not_held);

@@ -11,8 +11,8 @@ namespace fencepost::tools::txn {
 
 // The checks that failed and could hide a blocked partition.
 std::vector<Error> lag_gaps(const client::GroupLag& lag);
-// 1 if a partition is blocked or its offset is outside the log. Otherwise 3 or 1 if there are gaps,
-// depending on whether a retry could close one.
+// 1 if a partition is blocked. Otherwise 3 or 1 if there are gaps, depending on whether a retry
+// could close one.
 int lag_exit_code(const client::GroupLag& lag);
 
 // Adds rows of subject, fact and value about gaps, estimates and logs that could not be read.
