@@ -38,13 +38,12 @@ int list_once(const TxnOptions& options, ClusterCommand& command) {
   int exit_code = exit_held;
   for (const auto& coordinator : *listed) {
     if (coordinator.failure)
-      exit_code = std::max(
-          exit_code, report_missing(*coordinator.failure, "its transactions are not listed"));
+      exit_code = std::max(exit_code,
+                           report_missing(*coordinator.failure, "its transactions are not listed"));
     if (!coordinator.unknown_states.empty())
-      return refuse(
-          "txn", "--state: unknown state " + coordinator.unknown_states.front() +
-                     "; use Empty, Ongoing, PrepareCommit, PrepareAbort, CompleteCommit, "
-                     "CompleteAbort, Dead, PrepareEpochFence");
+      return refuse("txn", "--state: unknown state " + coordinator.unknown_states.front() +
+                               "; use Empty, Ongoing, PrepareCommit, PrepareAbort, CompleteCommit, "
+                               "CompleteAbort, Dead, PrepareEpochFence");
   }
   txn::print_table(options, list_table(*listed));
   const auto offline = txn::ask(command, "txn list", offline_coordinators(command.cluster()));
