@@ -62,6 +62,7 @@ def help_names_a_command(fencepost):
     for words in (["run"], ["txn"], ["txn", "list"]):
         assert piped(fencepost, "help", *words).stdout == piped(fencepost, *words, "--help").stdout
     assert "find-hanging" in piped(fencepost, "txn").stdout
+    assert "FENCEPOST_CONTROL_TOKEN" in piped(fencepost, "help", "serve").stdout
 
 
 def typos_get_a_suggestion(fencepost):
@@ -95,7 +96,7 @@ def every_help_fits(fencepost):
 
 def reports_fit(fencepost):
     for columns in (60, 80):
-        for command in ("run 02-two-owners", "labs --all", "explore --defects"):
+        for command in ("run 02-two-owners", "labs --all", "explore --defects", "api"):
             shown = on_terminal(columns, fencepost, *command.split())
             assert not wide_lines(shown, columns), wide_lines(shown, columns)
             assert COLOUR.sub("", shown).split() == piped(fencepost, *command.split()).stdout.split()

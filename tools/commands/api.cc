@@ -11,6 +11,7 @@
 #include "tools/cli/cluster_command.h"
 #include "tools/cli/exit_code.h"
 #include "tools/cli/table.h"
+#include "tools/cli/terminal.h"
 #include "tools/wire/message_lookup.h"
 
 namespace fencepost::tools {
@@ -85,7 +86,7 @@ void print_table(const MessageType& type, const std::optional<int>& version) {
                       field.default_json, field.is_ignorable ? "ignorable" : ""});
   fmt::print("{}\n", heading(*type.info));
   if (rows.size() > 1)
-    fmt::print("{}", aligned(rows, 2));
+    print_wrapped(aligned(rows, 2));
   else
     fmt::print("  no fields\n");
 }
@@ -146,7 +147,7 @@ int list(const ApiCommand& command) {
         {std::to_string(key), std::string(api.name), range_text(info.valid_versions), flexible,
          info.is_latest_unstable ? fmt::format("{} unstable", info.valid_versions.last) : ""});
   }
-  if (!command.is_json) fmt::print("{}", aligned(rows, 2));
+  if (!command.is_json) print_wrapped(aligned(rows, 2));
   return exit_held;
 }
 

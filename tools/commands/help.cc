@@ -40,6 +40,7 @@ class HelpLayout : public CLI::Formatter {
     const bool has_value = option->get_type_size() != 0 && !option->get_default_str().empty();
     if (has_value && text.find("(default") == std::string::npos)
       text += " (default: " + option->get_default_str() + ")";
+    if (!option->get_envname().empty()) text += " (environment: " + option->get_envname() + ")";
     for (const CLI::Option* needed : option->get_needs())
       if (text.find(needed->get_name()) == std::string::npos)
         text += " (needs " + needed->get_name() + ")";
