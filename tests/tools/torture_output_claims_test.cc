@@ -68,7 +68,8 @@ TEST_CASE("Output in another partition than its key's is wrong", "[torture]") {
 TEST_CASE("A session that is repeated, missing, early or too long is wrong", "[torture]") {
   std::vector<SeenOutput> output = their_sessions();
   output.push_back(output.back());
-  CHECK_THAT(session_verdict(output), Catch::EndsWith("but 0 input events remain"));
+  CHECK_THAT(session_verdict(output),
+             Catch::EndsWith("but 0 input events remain for that session"));
   output.resize(1);
   CHECK(session_verdict(output) == "event 2 of key k is in no session");
   output[0].timestamp = 11'999;
