@@ -393,7 +393,7 @@ TEST_CASE("What only the classic protocol asks a member is refused of the other"
   const std::string join = "  - C.join: {group: g, topics: in, protocol: consumer, ";
   CHECK(contains(mistakes_in_steps(join + "session_timeout: 10s}\n"),
                  "x.yaml:4:5: 'session_timeout' applies only to the classic"));
-  CHECK(contains(mistakes_in_steps(join + "owned: in-0}\n"), "'owned' is of the classic"));
+  CHECK(contains(mistakes_in_steps(join + "owned: in-0}\n"), "'owned' applies only to"));
   CHECK(mistakes_in_steps(join + "rebalance_timeout: 10s}\n").empty());
 }
 
