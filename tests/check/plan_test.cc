@@ -33,7 +33,7 @@ std::string written(Options options, const Input& input, WaveMode mode) {
   ClusterOperator writer(gateway, options.cluster.transaction_max_timeout);
   for (const Wave& wave : input) {
     writer.write(wave, mode);
-    if (!wave.aborted.empty() && mode != WaveMode::plain)
+    if (!wave.aborted.empty() && mode >= WaveMode::with_aborted && mode <= WaveMode::interleaved)
       writer.end_transaction(mode != WaveMode::with_aborted);
   }
   REQUIRE(writer.failure().empty());
@@ -51,18 +51,21 @@ TEST_CASE("a record has the same offset in all runs that are compared", "[check]
   REQUIRE(written(options, inputs.normal, WaveMode::with_aborted) == plain);
   REQUIRE(written(options, inputs.normal, WaveMode::in_transaction) == plain);
   REQUIRE(written(options, inputs.normal, WaveMode::interleaved) == plain);
+  REQUIRE(written(options, inputs.normal, WaveMode::aborted_twice) == plain);
+  REQUIRE(written(options, inputs.normal, WaveMode::with_superseded) == plain);
   REQUIRE(written(options, inputs.by_partition, WaveMode::plain) == plain);
 }
 
-TEST_CASE("overlapping transactions keep the offsets of a short input too", "[check]") {
+TEST_CASE("every way to write a short input keeps its offsets too", "[check]") {
   const Options options = relay_options();
   const int count = GENERATE(3, 16, 40, 80);
   std::string lines;
   for (int index = 0; index < count; ++index)
     lines += "{\"value\": " + std::to_string(index) + "}\n";
   const Input input = inputs_from(parse_record_lines(lines, options, 1000).value()).normal;
-  REQUIRE(written(options, input, WaveMode::interleaved) ==
-          written(options, input, WaveMode::plain));
+  for (const WaveMode mode :
+       {WaveMode::interleaved, WaveMode::aborted_twice, WaveMode::with_superseded})
+    REQUIRE(written(options, input, mode) == written(options, input, WaveMode::plain));
 }
 
 TEST_CASE("a source gets only faults that a request times", "[check]") {

@@ -62,8 +62,16 @@ def case_crash_loop():
 
 def case_new_faults():
     names = ["stop-broker:before:EndTxn", "restart-broker:after:Produce", "interleaved-input", "zstd-input", "split-fetch"]
+    names += ["compacted-input", "input-retention", "unsorted-aborts"]
     report = report_of("--compare copy " + " ".join(f"--only {it}" for it in names), relay(), 0)
     assert statuses(report) == dict.fromkeys(names, "passed") and not report["warnings"], report
+
+
+def case_cleaned_input():
+    trial = report_of("--only input-retention", app("quirks", "reset=latest"), 1)["trials"][0]
+    assert trial["cause"]["id"] == "reset-skips-input" and '--kafka "$KAFKA_HOME" --only input-retention' in trial["confirm"], trial
+    report = report_of("--timeout 5s --settle 1s --only input-retention --only kill", app("quirks", "reset=error"), 0)
+    assert statuses(report)["input-retention"] == "not_reached" and "log start offset" in report["warnings"][0], report
 
 
 def case_aborted_records_delivered():
@@ -151,6 +159,9 @@ def case_useless_observer():
 
 
 def case_usage():
+    for version in ["2.8.2", "4.4.0"]:
+        Path(version).mkdir()
+        Path(version, f"kafka_2.13-{version}.jar").touch()
     for options, message in [
         ("--input in", "--output is required"),
         ("--observe true", "--input is required"),
@@ -158,6 +169,10 @@ def case_usage():
         ("--output out --records x", "--records needs --input"),
         ("--output out --only burst", "burst needs --input"),
         ("--output out --user alice", "--user: "),
+        ("--output out --kafka nothing", "--kafka: 'nothing' is not a folder"),
+        ("--output out --kafka .", "there is no broker jar"),
+        ("--output out --kafka 2.8.2", "use a release from 3.5"),
+        ("--output out --kafka 4.4.0 --as-version 3.9", "but --as-version asks for 3.9"),
     ]:
         assert message in run([FENCEPOST, "check", *options.split(), "--", "true"], 2)
 

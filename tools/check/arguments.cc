@@ -18,8 +18,24 @@ namespace {
 
 constexpr int partition_count_max = 64;
 
-Result<minibroker::ClusterSettings> trial_cluster(const Arguments& arguments) {
-  const Result<minibroker::Era> era = scenario::era_named(arguments.as_version);
+Result<kafka::Distribution> real_release(const std::string& folder, const Arguments& arguments) {
+  Result<kafka::Distribution> found = kafka::find_distribution(folder);
+  if (!found) return invalid_argument("--kafka: " + found.error().text);
+  // The gateway has to decode every version that the brokers offer.
+  if (found->needs_zookeeper() || !minibroker::find_era(found->era_name()))
+    return invalid_argument(fmt::format("--kafka: {} has Kafka {}; use a release from 3.5 to {}",
+                                        folder, found->version, minibroker::eras().back().name));
+  if (arguments.is_version_given &&
+      !(arguments.as_version + ".").starts_with(found->era_name() + "."))
+    return invalid_argument(fmt::format("--kafka: {} has Kafka {}, but --as-version asks for {}",
+                                        folder, found->version, arguments.as_version));
+  return found;
+}
+
+Result<minibroker::ClusterSettings> trial_cluster(const Arguments& arguments,
+                                                  const std::optional<kafka::Distribution>& real) {
+  const Result<minibroker::Era> era =
+      scenario::era_named(real ? real->era_name() : arguments.as_version);
   if (!era) return era.error();
   minibroker::ClusterSettings settings;
   settings.era = *era;
@@ -32,7 +48,8 @@ Result<minibroker::ClusterSettings> trial_cluster(const Arguments& arguments) {
   settings.offsets_topic_replication_factor = settings.transaction_state_log_replication_factor = 2;
   // With two replicas, the cluster must stay writable when a trial stops a broker.
   settings.transaction_state_log_min_isr = 1;
-  settings.broker_session_timeout = milliseconds(1000);
+  // On a busy machine, a JVM can miss its heartbeats for seconds.
+  settings.broker_session_timeout = milliseconds(real ? 6000 : 1000);
   settings.auto_leader_rebalance_enable = false;
   settings.group_initial_rebalance_delay = settings.group_consumer_assignment_interval = Duration();
   settings.group_consumer_heartbeat_interval = milliseconds(500);
@@ -97,7 +114,15 @@ Result<void> require_fitting_kind(const Options& options) {
 
 Result<Options> parse_options(const Arguments& arguments) {
   Options options = arguments.options;
-  Result<minibroker::ClusterSettings> cluster = trial_cluster(arguments);
+  if (arguments.kafka_folder) {
+    Result<kafka::Distribution> release = real_release(*arguments.kafka_folder, arguments);
+    if (!release) return release.error();
+    options.kafka = std::move(*release);
+    options.features = arguments.features;
+    // Each job needs a cluster of its own.
+    options.jobs = std::max(options.jobs, 1);
+  }
+  Result<minibroker::ClusterSettings> cluster = trial_cluster(arguments, options.kafka);
   if (!cluster) return cluster.error();
   options.cluster = std::move(*cluster);
   for (const auto& [option, list] :

@@ -12,6 +12,8 @@ struct Arguments {
   std::vector<std::string> outputs;
   std::vector<std::string> topics;
   std::string as_version = "4.4";
+  bool is_version_given = false;
+  std::optional<std::string> kafka_folder;
   std::vector<std::string> features;
   std::vector<std::string> configuration;
   std::vector<std::string> users;

@@ -53,6 +53,8 @@ class Checker {
         runner_(options_, inputs) {}
 
   Result<CheckResult> run() {
+    if (const Result<void> prepared = runner_.prepare(); !prepared) return prepared.error();
+    if (options_.kafka) result_.kafka_version = options_.kafka->version;
     if (const Result<void> learned = learn_from_fault_free_runs(); !learned) return learned.error();
     if (result_.reason.empty() && result_.trials.empty()) {
       const std::vector<Faults> plan = plan_trials(options_, known_.profile);
@@ -287,7 +289,11 @@ class Checker {
     result_.warnings = warnings_about(seen, options_);
     for (const TrialResult& it : result_.trials)
       if (it.status == Status::not_reached && !it.reason.empty())
-        result_.warnings.push_back("the program cannot read the input of " + it.name);
+        result_.warnings.push_back(
+            has_action(it.faults, Action::input_retention)
+                ? "the program stops when its position is below the log start offset (" + it.name +
+                      "); that is right only if it is meant to, as with auto.offset.reset=none"
+                : "the program cannot read the input of " + it.name);
   }
 
   void decide() {
@@ -301,7 +307,9 @@ class Checker {
     else if (result_.count(Status::passed) + result_.count(Status::kafka_hole) > 0)
       result_.verdict = Status::passed;
     else if (result_.reason.empty())
-      result_.reason = "no trial reached its fault";
+      result_.reason = result_.count(Status::skipped) == result_.trials.size()
+                           ? "none of the selected trials can be done on real Kafka"
+                           : "no trial reached its fault";
     if (result_.verdict == Status::passed && known_.profile.reads_uncommitted)
       result_.notes.emplace_back("the program reads its input with read_uncommitted");
   }

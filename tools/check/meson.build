@@ -1,6 +1,10 @@
 # The parts of `fencepost check`.
 command_parts_sources += files(
   'arguments.cc',
+  'brokers/kafka_brokers.cc',
+  'brokers/kafka_pool.cc',
+  'brokers/kafka_state.cc',
+  'brokers/simulated_brokers.cc',
   'checker.cc',
   'job_pool.cc',
   'judge/comparison.cc',
@@ -25,6 +29,7 @@ command_parts_sources += files(
   'run/gateway.cc',
   'run/history.cc',
   'run/injector.cc',
+  'run/input_faults.cc',
   'run/ledger.cc',
   'run/log_excerpt.cc',
   'run/message_edits.cc',

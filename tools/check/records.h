@@ -36,6 +36,13 @@ struct TopicRecord {
 };
 using RecordList = std::vector<TopicRecord>;
 
+// Marks an input record that compaction removes. If the header has a value, the record's batch is
+// removed too; otherwise an empty batch stays.
+constexpr const char* superseded_header = "fencepost-superseded";
+inline bool is_superseded(const protocol::Record& record) {
+  return !record.headers.empty() && record.headers.back().key == superseded_header;
+}
+
 // Committed records by topic, sorted by partition and offset.
 using Output = std::map<std::string, RecordList>;
 

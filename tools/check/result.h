@@ -5,13 +5,13 @@
 
 namespace fencepost::check {
 
-enum class Status { passed, violation, kafka_hole, inconclusive, not_reached, not_run };
+enum class Status { passed, violation, kafka_hole, inconclusive, not_reached, not_run, skipped };
 
 struct TrialResult {
   std::string name;
   Faults faults;
   Status status = Status::not_run;
-  std::string reason = {};  // if inconclusive, or why the faults do not apply to the program
+  std::string reason = {};  // if inconclusive or skipped, or why the faults do not apply
   Duration duration{};
   std::filesystem::path folder = {};
   std::vector<std::string> restart_reasons = {};
@@ -22,6 +22,7 @@ struct TrialResult {
   Diagnosis diagnosis = {};
   History history = {};
   std::string replay = {};
+  std::string confirmation = {};  // the same on real Kafka; empty if it ran there, or cannot
   // For a run that did not catch up.
   std::vector<std::string> log_lines = {};
   SharedEntry last_refused = {};
@@ -30,6 +31,7 @@ struct TrialResult {
 struct CheckResult {
   Status verdict = Status::inconclusive;  // passed, violation or inconclusive
   std::string reason;                     // if inconclusive
+  std::string kafka_version;              // empty if the cluster was simulated
   std::vector<std::string> notes;
   std::vector<std::string> warnings;
   Profile profile;

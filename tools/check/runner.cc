@@ -5,6 +5,7 @@
 
 #include "protocol/base/terminal_text.h"
 #include "protocol/base/text.h"
+#include "tools/check/brokers/kafka_pool.h"
 #include "tools/check/judge/verifier.h"
 #include "tools/check/plan/plan.h"
 #include "tools/check/report/files.h"
@@ -89,6 +90,18 @@ bool is_surplus_aborted(const RunSetup& setup, const Faults& faults, const Outpu
 
 }  // namespace
 
+Runner::Runner(const Options& options, const Inputs& inputs) : options_(options), inputs_(inputs) {}
+
+Runner::~Runner() = default;
+
+Result<void> Runner::prepare() {
+  if (!options_.kafka) return {};
+  Result<std::unique_ptr<KafkaPool>> pool = KafkaPool::make(options_, *options_.kafka);
+  if (!pool) return pool.error();
+  kafka_ = std::move(*pool);
+  return {};
+}
+
 SavedRun Runner::fault_free(const std::string& name, const Input& input,
                             const std::stop_token& stop) {
   return run_and_save({name, {}}, input, nullptr, stop, [this](const RunSetup& setup) {
@@ -114,6 +127,8 @@ TrialResult Runner::trial(const Faults& faults, const Knowledge& known,
                      });
   };
   TrialResult blank{name_of(faults), faults};
+  if (const std::string obstacle = obstacle_on_kafka(faults); kafka_ && !obstacle.empty())
+    return {blank.name, faults, Status::skipped, obstacle};
   bool has_stalled = false;
   for (int attempt = 1;; ++attempt) {
     const SavedRun saved = run_and_save(blank, is_burst ? inputs_.burst : inputs_.normal,
@@ -122,8 +137,8 @@ TrialResult Runner::trial(const Faults& faults, const Knowledge& known,
     TrialResult result = conclude(saved, known.profile);
     if (const std::optional<Harm> stall = saved.run.stall;
         stall && is_stalled_by_fault(saved.run)) {
-      // Many clients need an extra library for a codec. To stop without one harms no record.
-      if (compresses_input(saved.run.injected.front().action) && faults.size() == 1) {
+      // To stop at such input harms no record.
+      if (may_refuse_input(saved.run.injected.front().action) && faults.size() == 1) {
         result.status = Status::not_reached;
         return result;
       }
@@ -167,7 +182,9 @@ TrialResult Runner::conclude(const SavedRun& saved, const Profile& fault_free) c
     return result;
   }
   result.history = run.history;
-  result.replay = replay_command(result.faults);
+  result.replay = replay_command(result.faults, false);
+  if (!kafka_ && obstacle_on_kafka(result.faults).empty())
+    result.confirmation = replay_command(result.faults, true);
   return result;
 }
 
@@ -179,12 +196,19 @@ SavedRun Runner::run_and_save(TrialResult result, const Input& input, const Prof
   // Also differs between checks, so that a state directory named after it starts empty.
   const int id = (getpid() % 20'000 + 1) * 100'000 + 2 * number;
   const int second_id = known != nullptr && known->joins_group() ? id + 1 : id;
-  const RunSetup setup{options_, watchdog_, input, known, {result.folder, {id, second_id}}, stop};
+  RunSetup setup{options_, watchdog_, input, known, {result.folder, {id, second_id}}, stop};
   const auto start = std::chrono::steady_clock::now();
   Run run;
   try {
     std::filesystem::create_directories(setup.deployment.shared_folder());
-    run = run_between_hooks(setup, script);
+    const Result<std::unique_ptr<KafkaLease>> lease =
+        kafka_ ? kafka_->lease(stop) : std::unique_ptr<KafkaLease>();
+    if (lease) {
+      setup.kafka = lease->get();
+      run = run_between_hooks(setup, script);
+    } else {
+      run.problem = lease.error();
+    }
     std::error_code ignored;
     if (run.findings.empty() && !run.problem)
       std::filesystem::remove_all(setup.deployment.shared_folder(), ignored);
@@ -196,12 +220,14 @@ SavedRun Runner::run_and_save(TrialResult result, const Input& input, const Prof
   return {std::move(run), std::move(result)};
 }
 
-std::string Runner::replay_command(const Faults& faults) const {
+std::string Runner::replay_command(const Faults& faults, bool adds_kafka) const {
   std::vector<std::string> words = options_.replay_prefix;
   if (!faults.empty()) words.insert(words.end(), {"--only", name_of(faults)});
   words.emplace_back("--");
   words.insert(words.end(), options_.command.begin(), options_.command.end());
   for (std::string& word : words) word = shell_quoted(word);
+  if (adds_kafka)
+    words.insert(words.begin() + std::ssize(options_.replay_prefix), R"(--kafka "$KAFKA_HOME")");
   return join(words, " ");
 }
 

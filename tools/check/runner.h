@@ -3,6 +3,7 @@
 #pragma once
 
 #include <atomic>
+#include <memory>
 
 #include "tools/check/result.h"
 #include "tools/check/run/trial.h"
@@ -21,10 +22,18 @@ struct SavedRun {
   TrialResult result;  // with name, faults, folder and duration
 };
 
+class KafkaPool;
+
 class Runner {
  public:
   // Must be constructed before any thread is started.
-  Runner(const Options& options, const Inputs& inputs) : options_(options), inputs_(inputs) {}
+  Runner(const Options& options, const Inputs& inputs);
+  ~Runner();
+  Runner(const Runner&) = delete;
+  Runner& operator=(const Runner&) = delete;
+
+  // Call it before the first run. Errors: as KafkaPool::make().
+  Result<void> prepare();
 
   // Only --verify can find fault with it.
   SavedRun fault_free(const std::string& name, const Input& input, const std::stop_token& stop);
@@ -37,11 +46,12 @@ class Runner {
   SavedRun run_and_save(TrialResult result, const Input& input, const Profile* known,
                         const std::stop_token& stop,
                         const std::function<Run(const RunSetup&)>& script);
-  [[nodiscard]] std::string replay_command(const Faults& faults) const;
+  [[nodiscard]] std::string replay_command(const Faults& faults, bool adds_kafka) const;
 
   const Options& options_;
   const Inputs& inputs_;
   Watchdog watchdog_;
+  std::unique_ptr<KafkaPool> kafka_;  // null without --kafka
   std::atomic<int> run_count_ = 0;
 };
 

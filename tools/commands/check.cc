@@ -137,13 +137,18 @@ void add_check_setup(CLI::App& app, check::Arguments& it) {
   app.add_option("--settle", it.settle, "Time without output after which the output is complete")
       ->capture_default_str();
   app.add_option("--as-version", it.as_version, "Kafka release to emulate")->capture_default_str();
+  app.add_option_function<std::string>(
+         "--kafka", [&it](const std::string& folder) { it.kafka_folder = folder; },
+         "Run on a throw-away real cluster, from this unpacked Kafka distribution")
+      ->type_name("DIR");
   add_repeatable(app, "--feature", it.features, "Feature level, such as transaction.version=0");
   add_repeatable(app, "-c,--config", it.configuration, "Broker setting as key=value");
   add_repeatable(app, "--user", it.users, "Require a SASL login, and accept this name:password");
   app.add_option("--seed", it.options.seed, "Seed for the cluster and for --budget")
       ->check(CLI::NonNegativeNumber.description(""))
       ->capture_default_str();
-  app.add_option("-j,--jobs", it.options.jobs, "Runs at a time (default: as CPU and memory allow)")
+  app.add_option("-j,--jobs", it.options.jobs,
+                 "Runs at a time (default: as CPU and memory allow; 1 with --kafka)")
       ->check(CLI::Range(1, 256));
 }
 
@@ -192,6 +197,7 @@ void add_check(CLI::App& app, int& exit_code) {
   sub->add_flag("--quiet", command->is_quiet, "Show no progress");
   sub->callback([command, sub, &exit_code] {
     command->arguments.options.replay_prefix = check_replay_prefix(*sub);
+    command->arguments.is_version_given = sub->count("--as-version") > 0;
     const Result<int> code = run_check_command(*command);
     if (!code) complain("fencepost check: {}\n", code.error().text);
     exit_code = code ? *code : exit_wrong_input;

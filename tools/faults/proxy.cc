@@ -40,7 +40,9 @@ struct ProxyLink {
   LinkEnd client, server;
   std::optional<std::uint64_t> number = {};
 
-  [[nodiscard]] bool is_closed() const { return !client.socket.is_open(); }
+  [[nodiscard]] bool is_closed() const {
+    return !client.socket.is_open() && !server.socket.is_open();
+  }
   void close() {
     asio::error_code ignored;
     client.socket.close(ignored);
@@ -98,6 +100,22 @@ class Proxy::State : public std::enable_shared_from_this<State> {
     ports_.push_back({std::move(acceptor), std::move(inspector), std::move(server)});
     spawn(accept_links(ports_.back()));
     return address;
+  }
+
+  bool open(std::uint64_t connection, const client::Address& server, Inspector inspector) {
+    asio::error_code failure;
+    tcp::socket socket(executor_);
+    socket.connect({asio::ip::address_v4::loopback(), static_cast<std::uint16_t>(server.port)},
+                   failure);
+    if (!failure) socket.set_option(tcp::no_delay(true), failure);
+    if (failure) return false;
+    const Inspector& kept = own_inspectors_.emplace_back(std::move(inspector));
+    const auto link = std::make_shared<ProxyLink>(
+        ProxyLink{no_port_, {tcp::socket(executor_)}, {std::move(socket)}, connection});
+    std::erase_if(links_, [](const auto& it) { return it.expired(); });
+    links_.push_back(link);
+    spawn(read_frames(link, kept, connection, false));
+    return true;
   }
 
   [[nodiscard]] SharedProxyLink find(std::uint64_t connection) const {
@@ -213,6 +231,9 @@ class Proxy::State : public std::enable_shared_from_this<State> {
   asio::any_io_executor executor_;
   client::Event healed_;
   std::list<ProxyPort> ports_;
+  // For the links of open(), which have no client.
+  ProxyPort no_port_{tcp::acceptor(executor_), std::nullopt, std::nullopt};
+  std::list<Inspector> own_inspectors_;
   std::vector<std::weak_ptr<ProxyLink>> links_;
 };
 
@@ -230,6 +251,11 @@ Result<client::Address> Proxy::listen() {
 
 Result<client::Address> Proxy::listen(Inspector inspector, std::optional<client::Address> server) {
   return state_->listen(std::move(inspector), std::move(server));
+}
+
+bool Proxy::open(std::uint64_t connection, const client::Address& server,
+                 std::function<void(Packet)> on_packet) {
+  return state_->open(connection, server, {{}, std::move(on_packet)});
 }
 
 void Proxy::send(Packet packet) {

@@ -38,6 +38,11 @@ class Proxy {
   // inspector must send the responses itself. Error io.
   Result<client::Address> listen(Inspector inspector, std::optional<client::Address> server = {});
 
+  // Connects to a server on loopback, for a user that takes the client's place. `on_packet` gets
+  // the responses, then the end of their stream. False if the server refuses.
+  bool open(std::uint64_t connection, const client::Address& server,
+            std::function<void(Packet)> on_packet);
+
   // Writes a request to the server or a response to the client. An empty frame ends that stream.
   // A packet for a peer that has gone is dropped.
   void send(Packet packet);

@@ -23,9 +23,13 @@ std::vector<client::Address> addresses_of(const LocalCluster& cluster) {
 
 }  // namespace
 
-KafkaWorld::KafkaWorld(std::shared_ptr<LocalCluster> cluster, ClusterPlan plan)
+KafkaWorld::KafkaWorld(std::shared_ptr<LocalCluster> cluster, ClusterPlan plan,
+                       std::function<void()> while_waiting)
     : RealWorld(addresses_of(*cluster), std::make_unique<LoopbackTransport>(), {},
-                [this] { faults_.trigger_crashes(); }),
+                [this, also = std::move(while_waiting)] {
+                  faults_.trigger_crashes();
+                  if (also) also();
+                }),
       cluster_(std::move(cluster)),
       plan_(std::move(plan)) {}
 

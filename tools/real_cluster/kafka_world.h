@@ -10,11 +10,15 @@ namespace fencepost::kafka {
 
 class KafkaWorld : public scenario::RealWorld {
  public:
-  KafkaWorld(std::shared_ptr<LocalCluster> cluster, ClusterPlan plan);
+  // `while_waiting` is called regularly during every wait.
+  KafkaWorld(std::shared_ptr<LocalCluster> cluster, ClusterPlan plan,
+             std::function<void()> while_waiting = {});
 
   // Waits for the brokers and creates the topics. `is_new` if no variant has used the cluster.
   Result<void> prepare(const std::string& name_prefix, bool is_new);
   scenario::FaultTarget& faults() { return faults_; }
+  AdminChannel& admin() { return admin_; }
+  Settler& settler() { return settler_; }
   void settle() override { settler_.settle(); }
 
  private:

@@ -8,6 +8,7 @@ late-init       reads its offsets before InitProducerId, and its input without a
 latest          starts at the end of the log, and adds the time to its output
 login=PASSWORD  logs in with SASL as alice
 port=NUMBER     listens on that port
+reset=POLICY    starts at offset 0 where none is committed, and has that auto.offset.reset
 side            also writes topic `side`, outside the transaction
 skip            drops every value that ends in 7
 sleep           hangs at its first start in every trial
@@ -29,10 +30,10 @@ if "login" in QUIRKS:
 
 
 def start_consumer():
-    reset = "latest" if "latest" in QUIRKS else "earliest"
+    reset = "latest" if "latest" in QUIRKS else QUIRKS.get("reset", "earliest")
     settings = {"group.id": "quirks", "enable.auto.commit": False, "auto.offset.reset": reset, "heartbeat.interval.ms": 500}
     consumer = Consumer(CLUSTER | settings | {"enable.partition.eof": "batch" in QUIRKS})
-    if "batch" in QUIRKS or "late-init" in QUIRKS:
+    if QUIRKS.keys() & {"batch", "late-init", "reset"}:
         committed = consumer.committed([TopicPartition("in", 0), TopicPartition("in", 1)], 60)
         consumer.assign([TopicPartition("in", it.partition, max(it.offset, OFFSET_BEGINNING)) for it in committed])
     else:

@@ -43,6 +43,16 @@ Guess guess_from_consumer_settings(const Violation& it) {
                      "Set isolation.level=read_committed.",
                      "01-visibility",
                      {near_fault(it, ApiKey::fetch)}};
+  if (has_harm(it, Harm::aborted) && has_action(it.faults, Action::unsorted_aborts))
+    return Diagnosis{
+        "aborted-list-order",
+        "Aborted records reach the output when a Fetch response lists its aborted "
+        "transactions out of order. Apache Kafka keeps those of one producer in order, "
+        "but the protocol does not require it. If the trial aborted-input passes, the "
+        "client library has to sort that list.",
+        "01-visibility",
+        {near_fault(it, ApiKey::fetch)},
+        false};
   if (has_harm(it, Harm::aborted))
     return Diagnosis{"aborted-records-delivered",
                      "The consumer fetches with read_committed, but aborted records reach the "
@@ -63,6 +73,28 @@ Guess guess_from_consumer_settings(const Violation& it) {
                      "10-unstable-offsets",
                      {near_fault(it, ApiKey::offset_fetch)}};
   return std::nullopt;
+}
+
+Guess guess_from_cleaned_input(const Violation& it) {
+  if (it.faults.size() != 1) return std::nullopt;
+  if (has_action(it.faults, Action::compacted_input))
+    return Diagnosis{"offset-gaps",
+                     "In a compacted topic, offsets have gaps and a batch can be empty. Take each "
+                     "offset from its record, and continue after the last offset of the batch.",
+                     "01-visibility",
+                     {near_fault(it, ApiKey::fetch)},
+                     false};
+  const SharedEntry refused = near_fault(it, [](const Entry& entry) {
+    return entry.response && entry.response->error == protocol::ErrorCode::offset_out_of_range;
+  });
+  if (!has_action(it.faults, Action::input_retention) || !refused || !may_have(it, Harm::lost))
+    return std::nullopt;
+  return Diagnosis{"reset-skips-input",
+                   "After OFFSET_OUT_OF_RANGE, the consumer must continue at the log start offset. "
+                   "Set auto.offset.reset=earliest, also if the program stores its own offsets.",
+                   "10-unstable-offsets",
+                   {refused, near_fault(it, ApiKey::list_offsets)},
+                   false};
 }
 
 // The requests show nothing of a database, so the usual causes do not apply.
@@ -261,8 +293,9 @@ Diagnosis best_guess(const Violation& it) {
         "the next one. The remedy is a client with EndTxn v5 and transaction.version=2.",
         "08-late-end"};
   for (const auto guess :
-       {guess_from_consumer_settings, guess_from_outside_state, guess_without_transaction,
-        guess_from_failed_send, guess_from_offset_commits, guess_from_transactions})
+       {guess_from_consumer_settings, guess_from_cleaned_input, guess_from_outside_state,
+        guess_without_transaction, guess_from_failed_send, guess_from_offset_commits,
+        guess_from_transactions})
     if (const Guess diagnosis = guess(it)) return *diagnosis;
   Diagnosis hint = guess_from_findings(it);
   hint.is_shown = false;

@@ -31,6 +31,9 @@ constexpr auto action_words = std::to_array<ActionWords>({
     {"lz4-input", "compress the input with lz4"},
     {"zstd-input", "compress the input with zstd"},
     {"split-fetch", "end Fetch responses in the middle of a batch"},
+    {"compacted-input", "leave gaps and empty batches in the input, as compaction does"},
+    {"input-retention", "delete the processed input, as retention does"},
+    {"unsorted-aborts", "list the input's aborted transactions in reverse order"},
     {"burst", "send a burst of input"},
     {"cold", "start without committed offsets"},
     {"restart", "restart the program with SIGTERM"},
@@ -59,6 +62,7 @@ constexpr auto error_table = std::to_array<InjectableError>({
     {ApiKey::produce, Phase::before, ErrorCode::unknown_server_error},
     {ApiKey::produce, Phase::before, ErrorCode::transaction_abortable, 11},
     {ApiKey::produce, Phase::before, ErrorCode::not_enough_replicas},
+    {ApiKey::produce, Phase::before, ErrorCode::kafka_storage_error, 4},
     {ApiKey::produce, Phase::after, ErrorCode::not_enough_replicas_after_append},
     {ApiKey::produce, Phase::after, ErrorCode::unknown_server_error},
     {ApiKey::produce, Phase::before, ErrorCode::message_too_large},
@@ -150,6 +154,14 @@ std::span<const InjectableError> injectable_errors() {
 
 bool has_action(const Faults& faults, Action action) {
   return std::ranges::count(faults, action, &Fault::action) > 0;
+}
+
+std::string obstacle_on_kafka(const Faults& faults) {
+  if (has_action(faults, Action::unsorted_aborts))
+    return "Apache Kafka lists a producer's aborted transactions in order; other brokers need not";
+  if (has_action(faults, Action::compacted_input))
+    return "a real log cleaner cannot be told to remove only chosen records";
+  return "";
 }
 
 bool is_data_request(ApiKey api) {

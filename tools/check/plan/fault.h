@@ -23,6 +23,9 @@ enum class Action {
   lz4_input,
   zstd_input,
   split_fetch,
+  compacted_input,
+  input_retention,
+  unsorted_aborts,
   burst,
   cold,
   restart,
@@ -82,12 +85,20 @@ constexpr bool needs_second_instance(Action action) {
 constexpr bool compresses_input(Action action) {
   return action >= Action::gzip_input && action <= Action::zstd_input;
 }
+// Whether a correct program may stop at this input: it lacks the codec, or has
+// auto.offset.reset=none.
+constexpr bool may_refuse_input(Action action) {
+  return compresses_input(action) || action == Action::input_retention;
+}
 bool has_action(const Faults& faults, Action action);
 inline bool writes_aborted_input(const Faults& faults) {
   return has_action(faults, Action::aborted_input) ||
          has_action(faults, Action::open_input_abort) ||
-         has_action(faults, Action::interleaved_input);
+         has_action(faults, Action::interleaved_input) ||
+         has_action(faults, Action::unsorted_aborts);
 }
+// Why the trial cannot be done on real Kafka; empty if it can.
+std::string obstacle_on_kafka(const Faults& faults);
 
 // Whether the request reads, writes or commits records.
 bool is_data_request(protocol::ApiKey api);

@@ -55,6 +55,9 @@ class Planner {
                              "lz4-input",
                              "zstd-input",
                              "split-fetch",
+                             "compacted-input",
+                             "input-retention",
+                             "unsorted-aborts",
                              "burst+move-leader:before:Produce@2",
                              "burst+move-leader:after:Produce",
                              "burst+error=MESSAGE_TOO_LARGE:before:Produce@2",
@@ -216,7 +219,8 @@ Faults draw_combination(const std::vector<Faults>& plan, Random& random) {
   Faults openings;
   for (Faults trial : plan) {
     if (opens_trial(trial.front().action)) {
-      openings.push_back(trial.front());
+      // A program that rebuilds its state from the input would need the deleted records.
+      if (trial.front().action != Action::input_retention) openings.push_back(trial.front());
       trial.erase(trial.begin());
     }
     if (!trial.empty() && !strikes_at_startup(trial.front()) &&

@@ -24,7 +24,8 @@ ordered_json finding_json(const Finding& finding) {
 ordered_json trial_json(const TrialResult& trial) {
   ordered_json object{
       {"name", trial.name}, {"fault", describe(trial.faults)}, {"status", name_of(trial.status)}};
-  if (trial.status == Status::not_run) return object;
+  if (trial.status == Status::skipped) object["reason"] = trial.reason;
+  if (trial.status == Status::not_run || trial.status == Status::skipped) return object;
   object["duration_ms"] = to_milliseconds(trial.duration);
   object["logs"] = trial.folder.string();
   object["injected"] = name_of(trial.injected);
@@ -34,6 +35,7 @@ ordered_json trial_json(const TrialResult& trial) {
   if (trial.last_refused) object["last_refused"] = entry_text(*trial.last_refused);
   if (!trial.log_lines.empty()) object["log_lines"] = trial.log_lines;
   if (trial.findings.empty()) return object;
+  if (!trial.confirmation.empty()) object["confirm"] = trial.confirmation;
   const Diagnosis& cause = trial.diagnosis;
   object["cause"] = {
       {"id", cause.id}, {"text", cause.text}, {"lab", cause.lab}, {"is_shown", cause.is_shown}};
@@ -60,6 +62,7 @@ std::string json_report(const CheckResult& result, const Options& options) {
                       {"outputs", ordered_json::object()},
                       {"trials", ordered_json::array()}};
   if (result.verdict == Status::inconclusive) object["reason"] = result.reason;
+  if (!result.kafka_version.empty()) object["kafka"] = result.kafka_version;
   const auto& [output, comparisons] = result.expectation;
   for (const auto& [topic, records] : output)
     object["outputs"][topic] = {

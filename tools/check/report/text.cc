@@ -116,8 +116,11 @@ std::vector<std::string> trial_names(const CheckResult& result, Status status,
 
 std::string follow_up_text(const TrialResult& trial) {
   const std::string& lab = trial.diagnosis.lab;
+  const bool can_confirm = !trial.confirmation.empty() && !trial.findings.empty();
   return (lab.empty() ? "" : labelled("Lab", {"fencepost run " + lab})) +
-         labelled("Replay", {trial.replay}) + labelled("Logs", {trial.folder.string()});
+         labelled("Replay", {trial.replay}) +
+         (can_confirm ? labelled("On real Kafka", {trial.confirmation}) : "") +
+         labelled("Logs", {trial.folder.string()});
 }
 
 std::string tried_text(const CheckResult& result) {
@@ -142,8 +145,8 @@ std::string tried_text(const CheckResult& result) {
 }  // namespace
 
 std::string_view name_of(Status status) {
-  constexpr std::array names{"passed",       "violation",   "kafka_hole",
-                             "inconclusive", "not_reached", "not_run"};
+  constexpr std::array names{"passed",      "violation", "kafka_hole", "inconclusive",
+                             "not_reached", "not_run",   "skipped"};
   return names.at(static_cast<std::size_t>(status));
 }
 
@@ -196,6 +199,11 @@ std::string coverage_text(const CheckResult& result) {
         result.input_count == 0 ? "" : fmt::format(" from {} of input", result.input_count),
         comparisons.empty() ? "by --verify" : comparison_text(comparisons.at(topic))));
   std::string text = labelled("Compared", compared);
+  if (!result.kafka_version.empty())
+    text += labelled("Cluster", {"real Kafka " + result.kafka_version});
+  for (const TrialResult& it : result.trials)
+    if (it.status == Status::skipped)
+      text += labelled("Skipped", wrapped(it.name + ": " + it.reason));
   for (const std::string& note : result.notes) text += labelled("Note", wrapped(note));
   for (const std::string& warning : result.warnings) text += labelled("Warning", wrapped(warning));
   if (result.verdict == Status::violation) return text;
@@ -223,7 +231,8 @@ std::string text_report(const CheckResult& result, const Options& options) {
                         trial_summary(*hole),
                         labelled("Cause", wrapped(hole->diagnosis.text)) + follow_up_text(*hole));
   return text + fmt::format("\nRan {} of {} in {:.0f} s.\n",
-                            result.trials.size() - result.count(Status::not_run),
+                            result.trials.size() - result.count(Status::not_run) -
+                                result.count(Status::skipped),
                             counted(result.trials.size(), "trial"), to_seconds(result.duration));
 }
 

@@ -1,9 +1,9 @@
 #include "tools/check/run/cluster_operator.h"
 
 #include "client/routing/response_error.h"
-#include "minibroker/base/internal_topics.h"
 #include "protocol/frames.h"
 #include "protocol/messages/add_partitions_to_txn.h"
+#include "protocol/messages/delete_records.h"
 #include "protocol/messages/end_txn.h"
 #include "protocol/messages/find_coordinator.h"
 #include "protocol/messages/init_producer_id.h"
@@ -19,9 +19,29 @@ namespace {
 constexpr const char* own_id = "fencepost-check";
 constexpr std::size_t input_batch_bytes = std::size_t{256} << 10;
 
-int leader_of(const minibroker::Cluster& cluster, const TopicPartition& partition) {
-  const auto state = cluster.partition(partition.topic, partition.partition, 0);
-  return state && state->leader_id > 0 ? state->leader_id : 1;
+int leader_of(const Brokers& cluster, const TopicPartition& partition) {
+  for (const minibroker::PartitionState& it : cluster.partitions())
+    if (it.topic == partition.topic && it.index == partition.partition && it.leader_id > 0)
+      return it.leader_id;
+  return 1;
+}
+
+// Row n has the nth record of each partition.
+std::vector<RecordList> rows_by_partition(const RecordList& records) {
+  std::vector<RecordList> rows;
+  std::map<TopicPartition, std::size_t> counts;
+  for (const TopicRecord& it : records) {
+    const std::size_t index = counts[it.partition]++;
+    if (index == rows.size()) rows.emplace_back();
+    rows[index].push_back(it);
+  }
+  return rows;
+}
+
+std::set<TopicPartition> partitions_with(const RecordList& records) {
+  std::set<TopicPartition> partitions;
+  for (const TopicRecord& it : records) partitions.insert(it.partition);
+  return partitions;
 }
 
 std::size_t encoded_size_bound(const protocol::NewRecord& record) {
@@ -54,26 +74,67 @@ typename Request::Response ClusterOperator::send(int broker, const Request& requ
 
 void ClusterOperator::write(const Wave& wave, WaveMode mode) {
   if (wave.aborted.empty()) return produce(wave.records, false);
-  // rows[n] has the partitions with more than n aborted records.
-  std::map<std::size_t, std::set<TopicPartition>> rows;
-  std::map<TopicPartition, std::size_t> counts;
-  for (const TopicRecord& it : wave.aborted) rows[counts[it.partition]++].insert(it.partition);
+  const std::vector<RecordList> rows = rows_by_partition(wave.aborted);
+  if (mode == WaveMode::with_superseded) return write_among_superseded(rows, wave.records);
   if (mode == WaveMode::interleaved) write_overlapping_aborts(wave.aborted);
+  if (mode == WaveMode::aborted_twice) write_two_aborts(rows);
   if (mode == WaveMode::plain || mode == WaveMode::in_transaction)
-    for (const auto& [index, partitions] : rows) {
-      begin_transaction(partitions);
-      end_transaction(false);
-    }
-  begin_transaction(rows[0]);
+    for (const RecordList& row : rows) write_empty_abort(row);
+  begin_transaction(partitions_with(rows[0]));
   if (mode == WaveMode::with_aborted) produce(wave.aborted, true);
   produce(wave.records, mode == WaveMode::in_transaction || mode == WaveMode::interleaved);
-  if (mode == WaveMode::plain) end_transaction(false);
+  if (mode == WaveMode::plain || mode == WaveMode::aborted_twice) end_transaction(false);
+}
+
+void ClusterOperator::write_empty_abort(const RecordList& row) {
+  begin_transaction(partitions_with(row));
+  end_transaction(false);
+}
+
+// Takes one offset per record: of two rows, one is written and the other stands for the marker.
+void ClusterOperator::write_two_aborts(const std::vector<RecordList>& rows) {
+  for (std::size_t index = 0; index < rows.size(); index += 2) {
+    begin_transaction(partitions_with(rows[index]));
+    if (index + 1 < rows.size()) produce(rows[index + 1], true);
+    end_transaction(false);
+  }
+}
+
+// After compaction, a partition has an empty control batch, a missing batch, an empty batch, and
+// a batch that lacks its first and its last record. That last one replaces the wave's last marker.
+void ClusterOperator::write_among_superseded(std::vector<RecordList> rows,
+                                             const RecordList& records) {
+  rows.resize(std::max<std::size_t>(rows.size(), 4));
+  for (RecordList& row : rows)
+    for (TopicRecord& it : row)
+      it.headers.push_back(
+          {superseded_header, to_optional_bytes(&row == &rows[1] ? Nullable("") : std::nullopt)});
+  write_empty_abort(rows[0]);
+  produce(rows[1], false);
+  produce(rows[2], false);
+  RecordList batch;
+  for (std::size_t index = 3; index < rows.size(); ++index)
+    std::ranges::copy(rows[index], std::back_inserter(batch));
+  std::ranges::copy(records, std::back_inserter(batch));
+  std::ranges::copy(rows[0], std::back_inserter(batch));
+  produce(batch, false);
+}
+
+void ClusterOperator::delete_records(const std::map<TopicPartition, std::int64_t>& starts) {
+  for (const auto& [partition, offset] : starts) {
+    protocol::DeleteRecordsRequest request;
+    request.timeout_ms = 30000;
+    request.topics.push_back({partition.topic, {{partition.partition, offset, {}}}, {}});
+    send(leader_of(gateway_.cluster(), partition), request, 1);
+  }
 }
 
 // Takes as many offsets as there are records: in each partition, two markers replace the first two.
+// The inner transaction is compressed and ends first, so the broker lists it first.
 void ClusterOperator::write_overlapping_aborts(const RecordList& records) {
   ClusterOperator other(gateway_, transaction_timeout_);
   other.transactional_id_ += "-other";
+  other.compression_ = protocol::CompressionType::gzip;
   const std::array producers{this, &other};
   std::array<std::set<TopicPartition>, 2> partitions;
   std::array<RecordList, 2> shares;
@@ -90,7 +151,8 @@ void ClusterOperator::write_overlapping_aborts(const RecordList& records) {
     producers.at(index)->begin_transaction(partitions.at(index));
     producers.at(index)->produce(shares.at(index), true);
   }
-  for (std::size_t index = 0; index < count; ++index) producers.at(index)->end_transaction(false);
+  for (std::size_t index = count; index > 0; --index)
+    producers.at(index - 1)->end_transaction(false);
   if (failure_.empty()) failure_ = other.failure_;
 }
 
@@ -174,13 +236,12 @@ void ClusterOperator::produce_batch(const TopicPartition& partition,
 }
 
 bool ClusterOperator::remove_member(const std::string& group_id, const std::string& member_id) {
-  minibroker::Cluster& cluster = gateway_.cluster();
+  Brokers& cluster = gateway_.cluster();
   if (cluster.expire_member(group_id, member_id, gateway_.now())) return true;
   protocol::LeaveGroupRequest request;
   request.group_id = group_id;
   request.member_id = member_id;
-  const int index = cluster.coordinator_partition(protocol::CoordinatorType::group, group_id);
-  const auto frame = gateway_.call(leader_of(cluster, {minibroker::consumer_offsets_topic, index}),
+  const auto frame = gateway_.call(std::max(cluster.group_coordinator(group_id), 1),
                                    protocol::encode_request(request, 2, 0, own_id).flatten());
   return frame &&
          !is_retriable(
@@ -188,42 +249,40 @@ bool ClusterOperator::remove_member(const std::string& group_id, const std::stri
 }
 
 bool ClusterOperator::crash_broker(int broker, int in_sync_replicas_min) {
-  minibroker::Cluster& cluster = gateway_.cluster();
-  for (const minibroker::BrokerState& it : cluster.brokers())
-    if (it.state != minibroker::NodeState::up) return false;
-  for (const minibroker::PartitionState& it : cluster.partitions(0))
+  Brokers& cluster = gateway_.cluster();
+  for (int other = 1; other <= gateway_.broker_count(); ++other)
+    if (!cluster.is_up(other)) return false;
+  for (const minibroker::PartitionState& it : cluster.partitions())
     if (std::ssize(it.in_sync_replicas) - std::ranges::count(it.in_sync_replicas, broker) <
         in_sync_replicas_min)
       return false;
   has_crashed_broker_ = true;
-  return cluster.crash(broker, minibroker::sim::Unsynced::kept, gateway_.now());
+  return cluster.crash(broker, gateway_.now());
 }
 
 bool ClusterOperator::has_failed_over(int broker) const {
-  return std::ranges::none_of(gateway_.cluster().partitions(0), [&](const auto& it) {
+  return std::ranges::none_of(gateway_.cluster().partitions(), [&](const auto& it) {
     return std::ranges::count(it.in_sync_replicas, broker) > 0;
   });
 }
 
 bool ClusterOperator::restore_leaders(int broker) {
-  const std::vector<minibroker::PartitionState> partitions = gateway_.cluster().partitions(0);
+  const std::vector<minibroker::PartitionState> partitions = gateway_.cluster().partitions();
   for (const minibroker::PartitionState& it : partitions)
     if (it.in_sync_replicas.size() < it.replicas.size()) return false;
   for (const minibroker::PartitionState& it : partitions)
     if (it.replicas.front() == broker)
-      gateway_.cluster().elect(it.topic, it.index, minibroker::Election::clean, broker,
-                               gateway_.now());
+      gateway_.cluster().elect({it.topic, it.index}, broker, gateway_.now());
   return true;
 }
 
 bool ClusterOperator::move_leaders(const std::function<bool(const std::string&)>& is_chosen) {
   bool has_moved = false;
-  for (const minibroker::PartitionState& it : gateway_.cluster().partitions(0)) {
+  for (const minibroker::PartitionState& it : gateway_.cluster().partitions()) {
     const auto next =
         std::ranges::find_if(it.in_sync_replicas, [&](int id) { return id != it.leader_id; });
     if (is_chosen(it.topic) && next != it.in_sync_replicas.end())
-      has_moved |= gateway_.cluster().elect(it.topic, it.index, minibroker::Election::clean, *next,
-                                            gateway_.now()) == ErrorCode::none;
+      has_moved |= gateway_.cluster().elect({it.topic, it.index}, *next, gateway_.now());
   }
   return has_moved;
 }

@@ -12,7 +12,9 @@ enum class WaveMode {
   plain,
   with_aborted,    // the wave's aborted records come first, in a transaction that stays open
   in_transaction,  // the wave's own records are in a transaction that stays open
-  interleaved      // the same, after overlapping aborted transactions of that producer and another
+  interleaved,     // the same, after overlapping aborted transactions of that producer and another
+  aborted_twice,   // after two aborted transactions of one producer
+  with_superseded  // among records with the superseded_header
 };
 
 class ClusterOperator {
@@ -23,6 +25,8 @@ class ClusterOperator {
   // Records get the same offsets in every mode.
   void write(const Wave& wave, WaveMode mode);
   void end_transaction(bool is_commit);
+  // Moves the log start offsets.
+  void delete_records(const std::map<TopicPartition, std::int64_t>& starts);
   void set_compression(protocol::CompressionType compression) { compression_ = compression; }
 
   // Has the effect of a session timeout, also on a member that is in the middle of joining.
@@ -44,6 +48,9 @@ class ClusterOperator {
  private:
   template <class Request>
   typename Request::Response send(int broker, const Request& request, int version);
+  void write_empty_abort(const RecordList& row);
+  void write_two_aborts(const std::vector<RecordList>& rows);
+  void write_among_superseded(std::vector<RecordList> rows, const RecordList& records);
   void write_overlapping_aborts(const RecordList& records);
   int transaction_coordinator();
   void begin_transaction(const std::set<TopicPartition>& partitions);

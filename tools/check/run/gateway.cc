@@ -9,15 +9,8 @@ namespace fencepost::check {
 
 namespace {
 
-constexpr const char* loopback_host = "127.0.0.1";
-
 std::string listener_name(Slot slot) {
   return slot == Slot::a ? minibroker::security::plaintext_listener : "SECOND";
-}
-
-minibroker::ClusterSettings starting_at(minibroker::ClusterSettings settings, Instant start) {
-  settings.start = start;
-  return settings;
 }
 
 }  // namespace
@@ -37,14 +30,18 @@ struct Gateway::Link {
   [[nodiscard]] std::uint64_t number() const { return static_cast<std::uint64_t>(id); }
 };
 
-Gateway::Gateway(minibroker::ClusterSettings settings, Hooks hooks)
+Gateway::Gateway(minibroker::ClusterSettings settings, Hooks hooks, KafkaLease* real)
     : uses_sasl_(!settings.sasl.users.empty()),
-      cluster_(starting_at(std::move(settings), clock_.now())),
+      broker_count_(settings.broker_count),
       hooks_(std::move(hooks)) {
-  names_.topic = cluster_.names(1).topic;
+  settings.start = clock_.now();
+  cluster_ = real == nullptr
+                 ? make_simulated_brokers(std::move(settings))
+                 : make_kafka_brokers(*real, std::move(settings), context_.get_executor());
+  names_.topic = [this](const Uuid& id) { return cluster_->topic_name(id); };
   for (const Slot slot : {Slot::a, Slot::b}) {
     listen(slot, std::nullopt);
-    for (const int broker : cluster_.broker_ids()) listen(slot, broker);
+    for (int broker = 1; broker <= broker_count_; ++broker) listen(slot, broker);
   }
 }
 
@@ -66,7 +63,7 @@ bool Gateway::has_connections(Slot slot) const {
 }
 
 void Gateway::step(Duration wait) {
-  if (const std::optional<Instant> deadline = cluster_.next_deadline())
+  if (const std::optional<Instant> deadline = cluster_->next_deadline())
     wait = std::min(wait, *deadline - now());
   context_.run_one_for(wait);
   context_.poll();
@@ -85,7 +82,7 @@ bool Gateway::respond_with_error(const SharedEntry& entry, protocol::ErrorCode e
   if (found == links_.end() || !response) return false;
   Link& link = *found->second;
   if (link.stage == Link::Stage::before) {
-    take_response(link, *response);
+    take_response(link, response->flatten());
   } else {
     entry->note = "the client got " + to_string(error);
     link.response = response->flatten();
@@ -101,7 +98,7 @@ bool Gateway::refuse_batch(const SharedEntry& entry, protocol::ErrorCode error) 
   Link& link = *found->second;
   link.batch_error = error;
   link.stage = Link::Stage::in_cluster;
-  cluster_.receive(link.id, *rest, now());
+  cluster_->receive(link.id, *rest, now());
   return true;
 }
 
@@ -111,20 +108,25 @@ bool Gateway::has_pipeline(const SharedEntry& entry) const {
   });
 }
 
+bool Gateway::is_fetching() const {
+  return std::ranges::any_of(links_, [](const auto& it) {
+    const Link& link = *it.second;
+    return link.stage == Link::Stage::in_cluster && link.current->is(protocol::ApiKey::fetch);
+  });
+}
+
 std::optional<SharedBytes> Gateway::call(int broker, SharedBytes request) {
-  const minibroker::ConnectionId id = cluster_.connect(broker, loopback_host);
-  cluster_.receive(id, std::move(request), now());
+  const minibroker::ConnectionId id = cluster_->connect(broker, {});
+  cluster_->receive(id, std::move(request), now());
   pump();
   while (!own_responses_.contains(id)) step(milliseconds(20));
-  cluster_.disconnect(id);
-  const minibroker::Output output = std::exchange(own_responses_, {}).at(id);
-  if (output.is_close) return std::nullopt;
-  return output.frame.flatten();
+  cluster_->disconnect(id);
+  return std::exchange(own_responses_, {}).at(id);
 }
 
 int Gateway::running_broker() const {
-  for (const minibroker::BrokerState& it : cluster_.brokers())
-    if (it.state == minibroker::NodeState::up) return it.id;
+  for (int broker = 1; broker <= broker_count_; ++broker)
+    if (cluster_->is_up(broker)) return broker;
   return 1;
 }
 
@@ -137,7 +139,7 @@ void Gateway::listen(Slot slot, std::optional<int> broker) {
        [](std::error_code error) { throw std::system_error(error, "accept"); }});
   if (!address) throw std::system_error(make_error_code(std::errc::io_error), address.error().text);
   if (broker)
-    cluster_.set_advertised(*broker, address->host, address->port, listener_name(slot));
+    cluster_->advertise(*broker, listener_name(slot), *address);
   else
     bootstraps_[slot] = address->host + ":" + std::to_string(address->port);
 }
@@ -147,7 +149,7 @@ std::optional<std::uint64_t> Gateway::admit(Slot slot, int broker) {
   connected_.insert(slot);
   minibroker::security::Origin origin{.listener = listener_name(slot)};
   if (uses_sasl_) origin.protocol = minibroker::security::Protocol::sasl_plaintext;
-  const minibroker::ConnectionId id = cluster_.connect(broker, std::move(origin));
+  const minibroker::ConnectionId id = cluster_->connect(broker, std::move(origin));
   return (links_[id] = std::make_shared<Link>(Link{slot, broker, id}))->number();
 }
 
@@ -161,7 +163,7 @@ void Gateway::receive(tools::Packet packet) {
 void Gateway::close(Link& link) {
   const Link::Stage stage = std::exchange(link.stage, Link::Stage::closed);
   proxy_.close(link.number());
-  cluster_.disconnect(link.id);
+  cluster_->disconnect(link.id);
   const SharedEntry entry = std::exchange(link.current, nullptr);
   if (!entry) return;
   entry->is_closed = true;
@@ -187,7 +189,7 @@ bool Gateway::advance(const SharedLink& link) {
       return true;
     case Link::Stage::before:
       if (hooks_.holds(entry, Phase::before)) return false;
-      cluster_.receive(link->id, entry->frame, now());
+      cluster_->receive(link->id, entry->frame, now());
       link->stage = entry->request.expects_response ? Link::Stage::in_cluster : Link::Stage::idle;
       if (link->stage == Link::Stage::idle) hooks_.on_outcome(std::exchange(entry, nullptr));
       return true;
@@ -204,38 +206,37 @@ bool Gateway::advance(const SharedLink& link) {
   return false;
 }
 
-void Gateway::take_response(Link& link, const Frame& response) {
+void Gateway::take_response(Link& link, SharedBytes response) {
   link.stage = Link::Stage::after;
-  link.response = response.flatten();
+  link.response = std::move(response);
   if (const auto error = std::exchange(link.batch_error, std::nullopt))
     link.response = with_first_batch_refused(*link.current, link.response, *error);
-  if (splits_fetches_ && link.current->is(protocol::ApiKey::fetch))
-    if (const auto split = with_split_batches(*link.current, link.response)) {
-      link.response = *split;
-      has_split_fetch_ = true;
+  if (fetch_edit_ && link.current->is(protocol::ApiKey::fetch))
+    if (const auto edited = fetch_edit_(*link.current, link.response)) {
+      link.response = *edited;
+      has_edited_fetch_ = true;
     }
   link.current->response = summarize_response(link.current->request, link.response, names_);
   hooks_.on_outcome(link.current);
 }
 
 void Gateway::pump() {
-  cluster_.advance_to(now());
+  cluster_->advance_to(now());
   for (bool has_moved = true; std::exchange(has_moved, false);) {
     for (const auto& [id, link] : links_)
       while (advance(link)) continue;
-    for (minibroker::Output& output : cluster_.take_output()) {
+    for (auto& [connection, frame] : cluster_->take_responses()) {
       has_moved = true;
-      const auto found = links_.find(output.connection);
+      const auto found = links_.find(connection);
       if (found == links_.end())
-        own_responses_[output.connection] = output;
-      else if (output.is_close)
+        own_responses_.try_emplace(connection, std::move(frame));
+      else if (!frame)
         close(*found->second);
       else if (found->second->stage == Link::Stage::in_cluster)
-        take_response(*found->second, output.frame);
+        take_response(*found->second, std::move(*frame));
     }
   }
   std::erase_if(links_, [](const auto& it) { return it.second->stage == Link::Stage::closed; });
-  cluster_.take_events();
 }
 
 }  // namespace fencepost::check

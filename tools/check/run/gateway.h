@@ -7,8 +7,8 @@
 #include <map>
 #include <set>
 
-#include "minibroker/cluster.h"
 #include "minibroker/server/wall_clock.h"
+#include "tools/check/brokers/kafka_brokers.h"
 #include "tools/check/plan/fault.h"
 #include "tools/check/run/history.h"
 #include "tools/faults/proxy.h"
@@ -25,10 +25,14 @@ class Gateway {
     std::function<bool(const SharedEntry&, Phase)> holds;
   };
 
-  // Throws std::system_error if sockets cannot be opened.
-  Gateway(minibroker::ClusterSettings settings, Hooks hooks);
+  // Returns the changed response, or nothing if it stays as it is.
+  using FetchEdit = std::function<std::optional<SharedBytes>(const Entry&, const SharedBytes&)>;
 
-  minibroker::Cluster& cluster() { return cluster_; }
+  // Without a real cluster, it simulates one. Throws std::system_error if sockets cannot be opened.
+  Gateway(minibroker::ClusterSettings settings, Hooks hooks, KafkaLease* real = nullptr);
+
+  Brokers& cluster() { return *cluster_; }
+  [[nodiscard]] int broker_count() const { return broker_count_; }
   [[nodiscard]] Instant now() const { return clock_.now(); }
   [[nodiscard]] std::string bootstrap(Slot slot) const;
 
@@ -49,9 +53,11 @@ class Gateway {
   // Whether the client has sent further requests on the same connection.
   [[nodiscard]] bool has_pipeline(const SharedEntry& entry) const;
 
-  // From now on, Fetch responses end in the middle of a batch where they can.
-  void split_fetches() { splits_fetches_ = true; }
-  [[nodiscard]] bool has_split_fetch() const { return has_split_fetch_; }
+  // Applies to all Fetch responses from now on.
+  void edit_fetches(FetchEdit edit) { fetch_edit_ = std::move(edit); }
+  [[nodiscard]] bool has_edited_fetch() const { return has_edited_fetch_; }
+  // Whether a broker has a Fetch request of the program.
+  [[nodiscard]] bool is_fetching() const;
 
   // Sends a request of the check itself. Nothing if the broker closes the connection.
   std::optional<SharedBytes> call(int broker, SharedBytes request);
@@ -66,13 +72,14 @@ class Gateway {
   void receive(tools::Packet packet);
   void close(Link& link);
   bool advance(const SharedLink& link);
-  void take_response(Link& link, const Frame& response);
+  void take_response(Link& link, SharedBytes response);
   void pump();
 
   asio::io_context context_{1};
   minibroker::server::WallClock clock_;
   bool uses_sasl_;
-  minibroker::Cluster cluster_;
+  int broker_count_;
+  std::unique_ptr<Brokers> cluster_;
   minibroker::NamesByNumber names_;
   Hooks hooks_;
   tools::Proxy proxy_{context_.get_executor()};
@@ -80,9 +87,9 @@ class Gateway {
   std::map<Slot, std::string> processes_;
   std::set<Slot> connected_;
   std::map<minibroker::ConnectionId, SharedLink> links_;
-  std::map<minibroker::ConnectionId, minibroker::Output> own_responses_;
-  bool splits_fetches_ = false;
-  bool has_split_fetch_ = false;
+  std::map<minibroker::ConnectionId, std::optional<SharedBytes>> own_responses_;
+  FetchEdit fetch_edit_;
+  bool has_edited_fetch_ = false;
 };
 
 }  // namespace fencepost::check

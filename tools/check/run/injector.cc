@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "minibroker/base/internal_topics.h"
+#include "tools/check/run/input_faults.h"
 
 namespace fencepost::check {
 
@@ -133,27 +134,22 @@ class Injector {
   }
 
   bool act() {
-    using protocol::CompressionType;
     switch (fault_.action) {
       case Action::aborted_input:
       case Action::open_input_abort:
       case Action::open_input_commit:
       case Action::interleaved_input:
-        write_input_transaction();
-        break;
       case Action::gzip_input:
-        return compress_input(CompressionType::gzip);
       case Action::snappy_input:
-        return compress_input(CompressionType::snappy);
       case Action::lz4_input:
-        return compress_input(CompressionType::lz4);
       case Action::zstd_input:
-        return compress_input(CompressionType::zstd);
       case Action::split_fetch:
-        return split_fetches();
-      case Action::burst:  // it is the next wave of this trial's input
-      case Action::cold:   // the trial has no warm-up
-        break;
+      case Action::compacted_input:
+      case Action::input_retention:
+      case Action::unsorted_aborts:
+      case Action::burst:
+      case Action::cold:
+        return inject_input_fault(bed_, fault_.action);
       case Action::restart:
         supervisor_.terminate(Slot::a);
         if (held_) bed_.wait_at_most(200ms);
@@ -199,31 +195,6 @@ class Injector {
     return true;
   }
 
-  void write_input_transaction() {
-    if (fault_.action == Action::interleaved_input) {
-      bed_.feed(WaveMode::interleaved);
-      return bed_.end_input_transaction(true);
-    }
-    const bool is_commit = fault_.action == Action::open_input_commit;
-    bed_.feed(is_commit ? WaveMode::in_transaction : WaveMode::with_aborted);
-    if (fault_.action != Action::aborted_input) bed_.wait_at_most(1s + bed_.latency());
-    bed_.end_input_transaction(is_commit);
-  }
-
-  bool compress_input(protocol::CompressionType compression) {
-    bed_.cluster_operator().set_compression(compression);
-    return true;
-  }
-
-  // The wave's transaction markers are batches of their own, so a response has several.
-  bool split_fetches() {
-    bed_.gateway().split_fetches();
-    bed_.feed_spare_wave();
-    bed_.feed_spare_wave();
-    bed_.settle();
-    return bed_.gateway().has_split_fetch();
-  }
-
   // It is the broker that has the held request. As in move_leaders(), all input is written first.
   bool crash_broker() {
     ClusterOperator& cluster = bed_.cluster_operator();
@@ -233,7 +204,9 @@ class Injector {
     if (!cluster.crash_broker(
             broker, std::max(settings.min_insync_replicas, settings.transaction_state_log_min_isr)))
       return false;
-    const Duration limit = settings.broker_session_timeout + 10s;
+    // A JVM needs much longer to start.
+    const Duration limit =
+        settings.broker_session_timeout + (bed_.setup().options.kafka ? 120s : 10s);
     bed_.wait_at_most(limit, [&] { return cluster.has_failed_over(broker); });
     bed_.note(EntryKind::fault, "", fmt::format("other brokers take over from broker {}", broker));
     if (fault_.action == Action::stop_broker) return true;

@@ -24,17 +24,14 @@ Offsets committed_offsets(const std::vector<minibroker::GroupState>& groups) {
 
 }  // namespace
 
-bool Ledger::update(const minibroker::Cluster& cluster, const std::set<std::string>& consumed) {
-  for (const minibroker::PartitionState& state : cluster.partitions(0)) {
+bool Ledger::update(Brokers& cluster, const std::set<std::string>& consumed) {
+  for (const minibroker::PartitionState& state : cluster.partitions()) {
     const bool is_consumed = options_.is_input(state.topic) || consumed.contains(state.topic);
     if (!is_consumed && !options_.is_output(state.topic)) continue;
     const TopicPartition partition{state.topic, state.index};
     const Log& log = logs_[partition];
-    if (state.high_watermark > log.next_offset) {
-      const auto batches =
-          protocol::open_batches(cluster.replicated_batches(partition, log.next_offset));
-      for (const protocol::RecordBatchView& batch : *batches) read_batch(partition, batch);
-    }
+    const auto batches = protocol::open_batches(cluster.replicated_batches(state, log.next_offset));
+    for (const protocol::RecordBatchView& batch : *batches) read_batch(partition, batch);
     if (is_consumed) ends_[partition] = log.end;
   }
   const Offsets previous = std::exchange(committed_, committed_offsets(cluster.groups()));
@@ -64,6 +61,7 @@ void Ledger::read_batch(const TopicPartition& partition, const protocol::RecordB
   const Result<std::vector<protocol::Record>> records = batch.records();
   if (!records) return;
   for (const protocol::Record& it : *records) {
+    if (is_superseded(it)) continue;
     TopicRecord record{partition,
                        {to_nullable(it.key), to_nullable(it.value)},
                        it.timestamp,

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "minibroker/cluster.h"
+#include "tools/check/brokers/brokers.h"
 #include "tools/check/options.h"
 #include "tools/check/records.h"
 
@@ -18,7 +18,7 @@ class Ledger {
 
   // `consumed` adds topics to the input whose offsets must be committed, such as repartition
   // topics. True if an offset has changed, or a key in the output has a new value.
-  bool update(const minibroker::Cluster& cluster, const std::set<std::string>& consumed);
+  bool update(Brokers& cluster, const std::set<std::string>& consumed);
   // Takes the lines that --observe has printed. True if they have changed.
   bool set_observed(RecordList lines);
 

@@ -5,6 +5,7 @@
 #include "protocol/messages/fetch.h"
 #include "protocol/messages/produce.h"
 #include "protocol/records/record_batch.h"
+#include "tools/check/records.h"
 #include "tools/simulation/frames.h"
 
 namespace fencepost::check {
@@ -17,6 +18,28 @@ SharedBytes response_frame(const Entry& entry, const Response& response) {
                                    entry.request.correlation_id)
       .value()
       .flatten();
+}
+
+// Nothing if the cleaner would leave all batches as they are.
+std::optional<SharedBytes> cleaned_batches(const SharedBytes& bytes) {
+  const auto batches = protocol::open_batches(bytes);
+  if (!batches) return std::nullopt;
+  std::string kept;
+  bool has_changed = false;
+  for (const protocol::RecordBatchView& batch : *batches) {
+    std::vector<protocol::Record> records = batch.records().value();
+    const bool is_marker = batch.header().is_control_batch();
+    if (!is_marker && std::ranges::none_of(records, is_superseded)) {
+      kept += batch.bytes().text();
+      continue;
+    }
+    has_changed = true;
+    if (is_superseded(records.front()) && records.front().headers.back().value) continue;
+    std::erase_if(records, [&](const auto& it) { return is_marker || is_superseded(it); });
+    kept += compacted_batch(batch, records).text();
+    break;
+  }
+  return has_changed ? std::optional(SharedBytes::copy_of(kept)) : std::nullopt;
 }
 
 }  // namespace
@@ -66,6 +89,33 @@ std::optional<SharedBytes> with_split_batches(const Entry& fetch, const SharedBy
       is_split = true;
     }
   return is_split ? std::optional(response_frame(fetch, edited)) : std::nullopt;
+}
+
+std::optional<SharedBytes> with_compacted_batches(const Entry& fetch, const SharedBytes& response,
+                                                  const TopicChoice& is_chosen) {
+  auto edited = simulation::response_in<protocol::FetchResponse>(fetch.frame, response);
+  bool has_changed = false;
+  for (auto& topic : edited.responses)
+    for (auto& partition : topic.partitions) {
+      if (!partition.records || !is_chosen(topic.topic, topic.topic_id)) continue;
+      if (const std::optional<SharedBytes> cleaned = cleaned_batches(partition.records->bytes)) {
+        partition.records->bytes = *cleaned;
+        has_changed = true;
+      }
+    }
+  return has_changed ? std::optional(response_frame(fetch, edited)) : std::nullopt;
+}
+
+std::optional<SharedBytes> with_aborts_reversed(const Entry& fetch, const SharedBytes& response) {
+  auto edited = simulation::response_in<protocol::FetchResponse>(fetch.frame, response);
+  bool has_changed = false;
+  for (auto& topic : edited.responses)
+    for (auto& partition : topic.partitions) {
+      if (!partition.aborted_transactions || partition.aborted_transactions->size() < 2) continue;
+      std::ranges::reverse(*partition.aborted_transactions);
+      has_changed = true;
+    }
+  return has_changed ? std::optional(response_frame(fetch, edited)) : std::nullopt;
 }
 
 }  // namespace fencepost::check

@@ -31,15 +31,15 @@ Testbed::Testbed(const RunSetup& setup)
     : setup_(setup),
       observer_(setup.options),
       ledger_(setup.options),
-      gateway_(setup.options.cluster, {[this](const SharedEntry& entry) {
-                                         if (observer_.on_request(*entry))
-                                           progress_at_ = supervisor_.now();
-                                       },
-                                       [this](const SharedEntry& entry) { on_outcome(entry); },
-                                       [this](const SharedEntry& entry, Phase phase) {
-                                         return supervisor_.is_frozen(entry->slot) ||
-                                                (hold_ && hold_(entry, phase));
-                                       }}),
+      gateway_(setup.options.cluster,
+               {[this](const SharedEntry& entry) {
+                  if (observer_.on_request(*entry)) progress_at_ = supervisor_.now();
+                },
+                [this](const SharedEntry& entry) { on_outcome(entry); },
+                [this](const SharedEntry& entry, Phase phase) {
+                  return supervisor_.is_frozen(entry->slot) || (hold_ && hold_(entry, phase));
+                }},
+               setup.kafka),
       operator_(gateway_, setup.options.cluster.transaction_max_timeout),
       supervisor_(setup.options, setup.deployment, setup.watchdog, gateway_,
                   [this](const std::string& process, const std::string& text) {
@@ -164,8 +164,14 @@ bool Testbed::settle() {
   return wait_until([this] { return is_settled(); });
 }
 
+bool Testbed::wait_for_cluster_state() {
+  if (wait_at_most(60s, [this] { return gateway_.cluster().is_state_complete(); })) return true;
+  if (!failure_) failure_ = Error{ErrorKind::stalled, "the real cluster's state cannot be read"};
+  return false;
+}
+
 bool Testbed::is_settled() {
-  if (has_open_transaction()) return false;
+  if (has_open_transaction() || !gateway_.cluster().is_state_complete()) return false;
   const bool may_observe =
       !setup_.options.observe_command.empty() && !supervisor_.is_frozen(Slot::a);
   if (may_observe && observed_at_ < progress_at_) return false;
@@ -270,7 +276,7 @@ void Testbed::step() {
 
 void Testbed::refresh() {
   is_stale_ = false;
-  refreshed_at_ = gateway_.now();
+  gateway_.cluster().refresh();
   const std::size_t output_count = ledger_.output_count();
   const Offsets lags = ledger_.lags();
   if (ledger_.update(gateway_.cluster(), consumed_topics())) {
@@ -280,6 +286,7 @@ void Testbed::refresh() {
   }
   if (lags != ledger_.lags()) consumed_at_ = supervisor_.now();
   if (ledger_.output_count() > output_count) note_output();
+  refreshed_at_ = gateway_.now();
   open_transactions_.clear();
   for (const minibroker::TransactionState& it : gateway_.cluster().transactions()) {
     const std::string owner = observer_.owner_of(it.transactional_id);
@@ -350,6 +357,8 @@ void Testbed::look_for_failure() {
   std::string reason = operator_.failure();
   if (setup_.stop.stop_requested())
     reason = "interrupted";
+  else if (const std::string failure = gateway_.cluster().failure(); !failure.empty())
+    reason = failure;
   else if (setup_.known == nullptr && supervisor_.has_port_conflict() && setup_.options.jobs != 1)
     reason = "the program's port is taken";
   else if (!login_problem().empty())

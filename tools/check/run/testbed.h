@@ -18,6 +18,7 @@ struct RunSetup {
   const Profile* known;  // null in a fault-free run
   Deployment deployment;
   std::stop_token stop;
+  KafkaLease* kafka = nullptr;  // null: the cluster is simulated
 };
 
 class Testbed {
@@ -59,6 +60,9 @@ class Testbed {
   bool wait_until(const Condition& condition);
   // Waits until the program seems to be done with its input. It paces a run, and decides nothing.
   bool settle();
+
+  // Waits until the ledger has all that a real cluster has. If it never does, the run fails.
+  bool wait_for_cluster_state();
 
   bool is_settled();
   bool has_read_all();

@@ -54,6 +54,7 @@ Run shut_down(Testbed& bed, const std::optional<Error>& problem, Run run = {}) {
   if (!run.stall || bed.is_crash_looping()) note_symptoms(bed, run);
   bed.supervisor().stop(Slot::a);
   bed.wait_at_most(Duration::max(), [&] { return !bed.supervisor().is_changing(); });
+  bed.wait_for_cluster_state();
   const Result<void> observed = bed.failure() ? Result<void>() : bed.observe();
   run.output = bed.ledger().output();
   run.history = bed.history();
@@ -224,7 +225,7 @@ Run run_trial(const RunSetup& setup, const Faults& faults, const Judge& judge) {
   bed.feed_rest();
   Run run = Conclusion(bed, judge)
                 .reach(std::ranges::any_of(injected, may_stop_program),
-                       !compresses_input(faults.back().action));
+                       !may_refuse_input(faults.back().action));
   run.injected = std::move(injected);
   run.has_reached_faults = has_reached_faults;
   return run;
