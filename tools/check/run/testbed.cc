@@ -123,6 +123,7 @@ void Testbed::end_input_transaction(bool is_commit) {
 }
 
 bool Testbed::expire_transactions(const std::function<bool(const std::string&)>& is_chosen) {
+  if (!knows_cluster_state()) refresh();
   bool has_expired = false;
   for (const auto& [id, process] : open_transactions_)
     if (is_chosen(process) && gateway_.cluster().expire_transaction(id, gateway_.now())) {
@@ -164,14 +165,18 @@ bool Testbed::settle() {
   return wait_until([this] { return is_settled(); });
 }
 
+bool Testbed::knows_cluster_state() {
+  return setup_.kafka == nullptr || (!is_stale_ && gateway_.cluster().is_state_complete());
+}
+
 bool Testbed::wait_for_cluster_state() {
-  if (wait_at_most(60s, [this] { return gateway_.cluster().is_state_complete(); })) return true;
+  if (wait_at_most(60s, [this] { return knows_cluster_state(); })) return true;
   if (!failure_) failure_ = Error{ErrorKind::stalled, "the real cluster's state cannot be read"};
   return false;
 }
 
 bool Testbed::is_settled() {
-  if (has_open_transaction() || !gateway_.cluster().is_state_complete()) return false;
+  if (has_open_transaction() || !knows_cluster_state()) return false;
   const bool may_observe =
       !setup_.options.observe_command.empty() && !supervisor_.is_frozen(Slot::a);
   if (may_observe && observed_at_ < progress_at_) return false;
@@ -267,7 +272,9 @@ void Testbed::step() {
   if (const Result<void> updated = supervisor_.update(); !updated) failure_ = updated.error();
   if (gateway_.has_connections(Slot::a)) connected_at_ = supervisor_.now();
   if (!setup_.options.observe_command.empty()) poll_probe();
-  if (is_stale_ || gateway_.now() - refreshed_at_ > 250ms) {
+  // No request is served during a refresh, which takes long on a busy real cluster.
+  const Duration age = gateway_.now() - refreshed_at_;
+  if ((is_stale_ || age > 250ms) && age >= 2 * refresh_time_) {
     refresh();
     expire_leftovers();
     look_for_failure();
@@ -276,6 +283,7 @@ void Testbed::step() {
 
 void Testbed::refresh() {
   is_stale_ = false;
+  const Instant start = gateway_.now();
   gateway_.cluster().refresh();
   const std::size_t output_count = ledger_.output_count();
   const Offsets lags = ledger_.lags();
@@ -287,6 +295,7 @@ void Testbed::refresh() {
   if (lags != ledger_.lags()) consumed_at_ = supervisor_.now();
   if (ledger_.output_count() > output_count) note_output();
   refreshed_at_ = gateway_.now();
+  if (setup_.kafka != nullptr) refresh_time_ = std::min<Duration>(refreshed_at_ - start, 2s);
   open_transactions_.clear();
   for (const minibroker::TransactionState& it : gateway_.cluster().transactions()) {
     const std::string owner = observer_.owner_of(it.transactional_id);

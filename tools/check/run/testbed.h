@@ -96,6 +96,7 @@ class Testbed {
   void on_outcome(const SharedEntry& entry);
   void step();
   void refresh();
+  bool knows_cluster_state();
   void poll_probe();
   void note_output();
   // Whether the program has run once more since the last change, and has exited with 0.
@@ -117,6 +118,7 @@ class Testbed {
   StateProbe probe_;
   Instant started_at_;
   Instant refreshed_at_;
+  Duration refresh_time_{};  // how long the last refresh of a real cluster took
   std::optional<Error> failure_;
   std::vector<std::string> restart_reasons_;
 
