@@ -22,8 +22,8 @@ struct Options {
   std::vector<minibroker::TopicSettings> inputs;
   std::vector<std::string> outputs;
   minibroker::ClusterSettings cluster;
-  std::optional<kafka::Distribution> kafka;  // none: the cluster is simulated
-  std::vector<std::string> features;         // NAME=LEVEL; `cluster` has them too
+  std::optional<fencepost::kafka::Distribution> kafka;  // none: the cluster is simulated
+  std::vector<std::string> features;                    // NAME=LEVEL; `cluster` has them too
   std::string records_file;
   std::size_t burst_records = 1200;
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <asio/thread_pool.hpp>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <stop_token>

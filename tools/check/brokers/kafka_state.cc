@@ -1,6 +1,7 @@
 #include "tools/check/brokers/kafka_state.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "minibroker/base/internal_topics.h"
 #include "protocol/coordinator_partition.h"

@@ -217,6 +217,12 @@ Guess guess_from_transactions(const Violation& it) {
                      "the committed offsets, or to the beginning where there is none.",
                      "10-unstable-offsets", seen};
   if (!may_have(it, Harm::duplicated)) return std::nullopt;
+  if (History seen = reset_despite_offset(it.history, it.options); !seen.empty())
+    return Diagnosis{"reset-despite-offset",
+                     "The consumer got a committed offset, but then went back to the start of the "
+                     "log. If the program does not seek there, its client has applied "
+                     "auto.offset.reset by mistake. Skip records below the committed offset.",
+                     "10-unstable-offsets", seen};
   if (History seen = commit_without_offsets(it.history); !seen.empty())
     return Diagnosis{"output-without-offsets",
                      "A transaction committed output without offsets. Commit both together, and "

@@ -143,6 +143,28 @@ History offsets_read_before_fencing(const History& history) {
   return {};
 }
 
+History reset_despite_offset(const History& history, const Options& options) {
+  struct Lookups {
+    std::int64_t committed = -1;
+    SharedEntry offset_fetch = {};
+    SharedEntry list_offsets = {};
+  };
+  std::map<std::pair<std::string, TopicPartition>, Lookups> all;
+  for (const SharedEntry& entry : history) {
+    if (!entry->succeeded()) continue;
+    for (const minibroker::sim::PartitionSummary& it : entry->response->partitions) {
+      if (!it.offset || !options.is_input(it.partition.topic)) continue;
+      Lookups& seen = all[{entry->process, it.partition}];
+      if (entry->is(ApiKey::offset_fetch)) seen = {*it.offset, entry};
+      if (entry->is(ApiKey::list_offsets) && *it.offset < seen.committed) seen.list_offsets = entry;
+      if (entry->is(ApiKey::fetch) && seen.list_offsets &&
+          *it.offset + it.record_count.value_or(0) <= seen.committed)
+        return {seen.offset_fetch, seen.list_offsets, entry};
+    }
+  }
+  return {};
+}
+
 History input_fetched_twice(const History& history) {
   struct Fetched {
     std::int64_t offset;

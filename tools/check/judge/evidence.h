@@ -16,6 +16,9 @@ History abort_without_rewind(const History& history);
 History commit_after_failed_send(const Findings& findings, const History& history);
 // A process reads its offsets, its predecessor commits, and only then does InitProducerId fence it.
 History offsets_read_before_fencing(const History& history);
+// A process gets a committed offset, looks up another with ListOffsets, and fetches from below the
+// committed one.
+History reset_despite_offset(const History& history, const Options& options);
 // Two Fetch responses that carry the same input record.
 History input_fetched_twice(const History& history);
 History commit_without_offsets(const History& history);

@@ -114,12 +114,27 @@ class Injector {
                       [this] { return held_->is_closed || bed_.ledger().are_offsets_complete(); });
   }
 
+  // A client that has fetched one partition may still be looking up its position in another.
+  // Whether the fault also hits that lookup would depend on the machine's load. A fault at
+  // ListOffsets aims at it.
+  void let_consumer_start() {
+    if (!held_ || strikes_at_startup(fault_)) return;
+    bed_.wait_at_most(3s, [this] {
+      return std::ranges::all_of(bed_.ledger().ends(), [this](const auto& it) {
+        return !bed_.setup().options.is_input(it.first.topic) ||
+               bed_.view(Slot::a).positions.contains(it.first);
+      });
+    });
+  }
+
   Injection strike() {
     // A program that exits when it has caught up may be between two starts.
     if (!held_ && !opens_trial(fault_.action) &&
         !bed_.wait_until([this] { return !supervisor_.process(Slot::a).empty(); }))
       return Injection::none;
     if (fault_.action == Action::kill) let_offsets_overtake();
+    if (fault_.action == Action::freeze || fault_.action == Action::expire_session)
+      let_consumer_start();
     if (fault_.action == Action::move_leader && point_.api == ApiKey::produce && held_)
       bed_.wait_at_most(200ms, [this] { return bed_.gateway().has_pipeline(held_); });
     bed_.note(EntryKind::fault, opens_trial(fault_.action) ? "" : supervisor_.process(Slot::a),

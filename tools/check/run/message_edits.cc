@@ -21,14 +21,14 @@ SharedBytes response_frame(const Entry& entry, const Response& response) {
 }
 
 // Nothing if the cleaner would leave all batches as they are.
-std::optional<SharedBytes> cleaned_batches(const SharedBytes& bytes) {
+std::optional<SharedBytes> cleaned_batches(const SharedBytes& bytes, bool keeps_markers) {
   const auto batches = protocol::open_batches(bytes);
   if (!batches) return std::nullopt;
   std::string kept;
   bool has_changed = false;
   for (const protocol::RecordBatchView& batch : *batches) {
     std::vector<protocol::Record> records = batch.records().value();
-    const bool is_marker = batch.header().is_control_batch();
+    const bool is_marker = !keeps_markers && batch.header().is_control_batch();
     if (!is_marker && std::ranges::none_of(records, is_superseded)) {
       kept += batch.bytes().text();
       continue;
@@ -98,7 +98,10 @@ std::optional<SharedBytes> with_compacted_batches(const Entry& fetch, const Shar
   for (auto& topic : edited.responses)
     for (auto& partition : topic.partitions) {
       if (!partition.records || !is_chosen(topic.topic, topic.topic_id)) continue;
-      if (const std::optional<SharedBytes> cleaned = cleaned_batches(partition.records->bytes)) {
+      // The program may write to its own input, and its aborted records need their markers.
+      const bool has_aborts =
+          partition.aborted_transactions && !partition.aborted_transactions->empty();
+      if (const auto cleaned = cleaned_batches(partition.records->bytes, has_aborts)) {
         partition.records->bytes = *cleaned;
         has_changed = true;
       }
