@@ -1,0 +1,30 @@
+"""Copies `in` to `out` with kafka-python. Any error ends it, and the next start resumes from the committed offsets."""
+
+import os
+
+from kafka import KafkaConsumer, KafkaProducer, OffsetAndMetadata
+
+servers = os.environ["BOOTSTRAP_SERVERS"]
+producer = KafkaProducer(bootstrap_servers=servers, transactional_id="relay-" + os.environ["FENCEPOST_INSTANCE"])
+producer.init_transactions()
+consumer = KafkaConsumer(
+    "in",
+    bootstrap_servers=servers,
+    group_id="relay",
+    auto_offset_reset="earliest",
+    enable_auto_commit=False,
+    isolation_level="read_committed",
+)
+while True:
+    batches = consumer.poll(timeout_ms=500)
+    if not batches:
+        continue
+    # Releases before 3.0 take only the group's name.
+    group = consumer.group_metadata() if hasattr(consumer, "group_metadata") else "relay"
+    producer.begin_transaction()
+    for batch in batches.values():
+        for record in batch:
+            producer.send("out", record.value, record.key)
+    offsets = {partition: OffsetAndMetadata(batch[-1].offset + 1, "", -1) for partition, batch in batches.items()}
+    producer.send_offsets_to_transaction(offsets, group)
+    producer.commit_transaction()

@@ -1,0 +1,109 @@
+"""Repeats the results of tools/check/CLIENTS.md. With KAFKA=VERSION, it runs the confirmed rows on that release.
+
+usage: results.py FENCEPOST [GLOB...]
+"""
+
+import fnmatch
+import json
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+from typing import NamedTuple
+
+from install import Unavailable, relay_command
+
+HERE = Path(__file__).resolve().parent
+OLD = "--as-version 3.9"  # Kafka 4 has dropped request versions that old clients need
+REFUSED = "error=TOPIC_AUTHORIZATION_FAILED:before:Produce"
+
+
+class Row(NamedTuple):
+    client: str
+    version: str
+    trials: str  # none: the whole check
+    expected: str = "passed"  # or the kind of the first finding
+    arguments: str = ""
+    options: str = ""
+    is_confirmed: bool = False
+
+
+def fixed_bug(client, broken, fixed, trial, harm, options=""):
+    return [Row(client, broken, trial, harm, options=options), Row(client, fixed, trial, options=options)]
+
+
+ROWS = {
+    "java": [Row("java", "4.4.0", "", options="--quick")],
+    "librdkafka": [
+        Row("librdkafka", "2.16.2", "move-coordinator:before:OffsetFetch stop-broker:before:EndTxn"),
+        Row("librdkafka", "2.16.2", "stop-broker:before:TxnOffsetCommit stop-broker:before:EndTxn", arguments="--deadline"),
+    ],
+    "franz-go": [Row("franz-go", "1.22.4", "")],
+    "sarama": [Row("sarama", "1.62.0", "")],
+    "aiokafka": [
+        Row("aiokafka", "0.15.0", REFUSED, "lost", is_confirmed=True),
+        Row("aiokafka", "0.15.0", "freeze:before:Produce", "duplicated", is_confirmed=True),
+        Row("aiokafka", "0.15.0", "compacted-input", "crash_loop"),
+        Row("aiokafka", "0.15.0", f"{REFUSED} freeze:before:Produce", arguments="--await-sends --one-id"),
+    ],
+    # Both trials race with the client's heartbeat thread, so either may show the defect.
+    "kafka-python": [Row("kafka-python", "3.0.13", "freeze:after:Fetch cold+freeze:after:Fetch", "duplicated")],
+    "kafkajs": [
+        Row("kafkajs", "2.2.4", "cold+freeze:after:Fetch", "duplicated", is_confirmed=True),
+        Row("kafkajs", "2.2.4", "interleaved-input", "aborted"),
+        Row("kafkajs", "2.2.4", "compacted-input", "hang"),
+    ],
+    "platformatic": [
+        Row("platformatic", "2.15.0", "restart", "crash_loop"),
+        Row("platformatic", "2.15.0", "restart kill:after:EndTxn", arguments="--new-id"),
+    ],
+    "bug-aiokafka-1134": fixed_bug("aiokafka", "0.12.0", "0.13.0", "stop-broker:before:EndTxn", "hang"),
+    "bug-aiokafka-1115": fixed_bug("aiokafka", "0.12.0", "0.13.0", "error=KAFKA_STORAGE_ERROR:before:Produce", "lost"),
+    "bug-franz-go-1348": fixed_bug("franz-go", "1.21.3", "1.21.4", "unsorted-aborts", "aborted"),
+    "bug-franz-go-end": fixed_bug("franz-go", "1.21.4", "1.22.4", "error=UNKNOWN_SERVER_ERROR:before:EndTxn", "duplicated"),
+    "bug-librdkafka-3020": fixed_bug("librdkafka", "1.5.0", "1.6.0", "interleaved-input", "aborted", OLD),
+    "bug-librdkafka-kip-447": fixed_bug("librdkafka", "1.5.0", "1.6.0", "freeze:before:Produce", "duplicated", OLD),
+    "bug-sarama-3593": fixed_bug("sarama", "1.46.0", "1.62.0", "freeze:before:Produce", "duplicated"),
+}
+
+
+def outcome_of(report):
+    failed = [it for it in report["trials"] if it["status"] == "violation"]
+    return failed[0]["findings"][0]["kind"] if failed else report["verdict"]
+
+
+def holds(name, row, kafka):
+    command = [sys.argv[1], "check", "--input=in", "--output=out", "--json", "--quiet", *row.options.split(), *kafka]
+    command += [f"--only={it}" for it in row.trials.split()]
+    command += ["--timeout=20s"] if row.expected == "hang" else []
+    command += ["--", *relay_command(row.client, row.version), *row.arguments.split()]
+    report = json.loads(subprocess.run(command, stdout=subprocess.PIPE, check=False).stdout)
+    is_expected = outcome_of(report) == row.expected
+    print("ok  " if is_expected else "FAIL", f"{name}, {row.version}: {report['summary']}", flush=True)
+    if is_expected:
+        shutil.rmtree(report["logs"])
+    else:
+        print(f"     expected {row.expected}; see {report['logs']}", flush=True)
+    return is_expected
+
+
+def main():
+    names = [name for pattern in sys.argv[2:] or ["*"] for name in fnmatch.filter(ROWS, pattern)]
+    if len(sys.argv) < 2 or not names:
+        sys.exit(f"{__doc__}rows: {' '.join(ROWS)}")
+    kafka = []
+    if version := os.environ.get("KAFKA"):
+        kafka = ["--kafka", subprocess.check_output([HERE / "../../real-kafka/get", version], text=True).strip()]
+    results = []
+    for name, row in [(key, it) for key in names for it in ROWS[key] if it.is_confirmed or not kafka]:
+        try:
+            results.append(holds(name, row, kafka))
+        except Unavailable as reason:
+            print(f"skipped: {name}, {row.version}: {reason}", flush=True)
+            results.append(None)
+    sys.exit(1 if False in results else 77 if None in results or not results else 0)
+
+
+if __name__ == "__main__":
+    main()
