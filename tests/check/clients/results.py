@@ -64,6 +64,7 @@ ROWS = {
     "bug-franz-go-end": fixed_bug("franz-go", "1.21.4", "1.22.4", "error=UNKNOWN_SERVER_ERROR:before:EndTxn", "duplicated"),
     "bug-librdkafka-3020": fixed_bug("librdkafka", "1.5.0", "1.6.0", "interleaved-input", "aborted", OLD),
     "bug-librdkafka-kip-447": fixed_bug("librdkafka", "1.5.0", "1.6.0", "freeze:before:Produce", "duplicated", OLD),
+    "bug-kafka-python-kip-447": fixed_bug("kafka-python", "2.3.3", "3.0.13", "freeze:before:Produce", "duplicated"),
     "bug-sarama-3593": fixed_bug("sarama", "1.46.0", "1.62.0", "freeze:before:Produce", "duplicated"),
 }
 
