@@ -268,6 +268,11 @@ bool ClusterClient::remember(const protocol::MetadataResponse& metadata, bool ha
       if (is_doubted && leads.node == node && leads.epoch == epoch) is_news = false;
       if (leads.node != node || leads.epoch != epoch) ++leader_changes_;
     }
+    // A topic never loses partitions, so this broker has not heard of the newest ones.
+    if (!topic.id.is_zero() && topic.id == before.id && !topic.leaders.empty())
+      for (const auto& [index, leads] : before.leaders)
+        if (topic.leaders.try_emplace(index, Topic::Leads{leads.node, leads.epoch}).second)
+          is_news = false;
     if (topic.id != before.id || topic.leaders.size() != before.leaders.size()) ++leader_changes_;
   }
   return is_news;

@@ -397,6 +397,21 @@ asio::awaitable<ProducerOutcome> TransactionalProducer::abort() {
   co_return outcome;
 }
 
+asio::awaitable<ProducerOutcome> TransactionalProducer::abort_or_defer() {
+  const auto state = state_;
+  if (!state->is_in_transaction()) co_return misuse("abort() outside of a transaction");
+  state->phase = Phase::must_abort;
+  co_await state->pipeline->drain();
+  if (!state->pipeline->may_write_late() || !state->session->needs_add_partitions())
+    co_return co_await abort();
+  ProducerOutcome outcome;
+  outcome.verdict = Verdict::unknown_outcome;
+  outcome.text = state->session->name_of("Produce") +
+                 " may still arrive, so InitProducerId has to abort its transaction";
+  state->note(outcome);
+  co_return outcome;
+}
+
 asio::awaitable<void> TransactionalProducer::shut_down() {
   const auto state = state_;
   state->phase = Phase::over;

@@ -69,8 +69,13 @@ class TransactionalProducer {
   // flush() and EndTxn. After an error nothing of it is committed, except after unknown_outcome.
   asio::awaitable<ProducerOutcome> commit();
   // Ends the transaction without it; also what has to come after Verdict::abort. Whatever still
-  // comes late of it cannot get into a later transaction: the epoch has moved on.
+  // comes late of it cannot get into a later transaction: the epoch has moved on. The exception is
+  // a late Produce on brokers before 3.6, which do not verify transactions (KIP-890).
   asio::awaitable<ProducerOutcome> abort();
+  // As abort(), without that exception. If a Produce may still arrive and EndTxn would not bump the
+  // epoch, it sends nothing and returns unknown_outcome. The next init() then aborts the
+  // transaction with markers of a new epoch, which fence the late request.
+  asio::awaitable<ProducerOutcome> abort_or_defer();
   // The last step, while the io_context runs on: waits until nothing of this producer runs any
   // more, and the cluster client may go. That takes as long as a request may, or a second after
   // ClusterClient::close(). What was not flushed is given up, and an open transaction left to its

@@ -192,6 +192,10 @@ asio::awaitable<ProducerOutcome> transact(std::shared_ptr<State> state, Producer
   }
   // Nothing of an aborted one is committed; but the producer may be of no more use.
   ProducerOutcome end = outcome;
+  // A late snapshot is overwritten by the next flush, but late output would be a duplicate.
+  const bool has_output =
+      std::ranges::any_of(members, [](const auto& member) { return !member->output.empty(); });
+  if (producer.is_in_transaction() && has_output) end = co_await producer.abort_or_defer();
   if (producer.is_in_transaction()) end = co_await producer.abort();
   if (!end.ok()) state->end = write_outcome_of(end);
   co_return outcome;

@@ -361,7 +361,7 @@ void ProducePipeline::settle(Queue& queue, const std::shared_ptr<Batch>& batch, 
 void ProducePipeline::settle(Queue& queue, const std::shared_ptr<Batch>& batch,
                              const Error& error) {
   // A copy may still be on its way, and with the same epoch it would fit into a later transaction.
-  if (may_have_taken_effect(error)) needs_new_epoch_ = true;
+  if (may_have_taken_effect(error)) needs_new_epoch_ = may_write_late_ = true;
   if (failure_.has_value()) return drop_what_waits();
   const std::optional<Instant> again = batch->backoff->after(error, cluster_.clock().now());
   if (!again.has_value()) return fail(outcome_of(name_of(queue), error, !is_transactional()));

@@ -70,7 +70,9 @@ class ProducePipeline : public std::enable_shared_from_this<ProducePipeline> {
   // Whether a sequence was used that its partition may not hold, or a batch may still arrive: the
   // next transaction needs another epoch (KIP-360, unless EndTxn bumps it).
   bool needs_new_epoch() const { return needs_new_epoch_; }
-  void begin_epoch() { needs_new_epoch_ = false; }
+  // Whether a Produce of this epoch got no response, and may still reach its leader.
+  bool may_write_late() const { return may_write_late_; }
+  void begin_epoch() { needs_new_epoch_ = may_write_late_ = false; }
 
  private:
   using Batch = ProduceBatch;
@@ -158,6 +160,7 @@ class ProducePipeline : public std::enable_shared_from_this<ProducePipeline> {
   bool is_asking_ = false;  // for what the gate needs
   bool has_sent_ = false;
   bool needs_new_epoch_ = false;
+  bool may_write_late_ = false;
 };
 
 }  // namespace fencepost::client

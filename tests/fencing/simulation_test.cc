@@ -110,6 +110,21 @@ TEST_CASE("A dead letter is no surplus while the marker of its lost snapshot is 
   CHECK(report.paths.at("fault: snapshot tail lost").runs == 1);
 }
 
+TEST_CASE("Output that arrives after its abort does not join the next transaction before Kafka 3.6",
+          "[simulation]") {
+  const SimulationReport report = simulate({.runs = 1, .seed = GENERATE(18839U, 23304U)});
+  INFO(to_string(report));
+  CHECK(report.paths.at("flush: with output").runs == 1);
+  CHECK(report.permitted.empty());
+}
+
+TEST_CASE("A worker does not exit when a broker that is cut off denies an added partition",
+          "[simulation]") {
+  const SimulationReport report = simulate({.runs = 1, .seed = 17083});
+  INFO(to_string(report));
+  CHECK(report.paths.at("fault: partition added").runs == 1);
+}
+
 TEST_CASE("Without the fence, an offset behind the snapshots does not stay there", "[simulation]") {
   SimulationOptions options{.runs = 1, .seed = 10, .fence = fencing::Fence::none};
   options.faults = std::vector{10};
@@ -129,10 +144,17 @@ TEST_CASE("A deposed leader's short log is not taken for a truncation", "[simula
 
 TEST_CASE("An offset that is lost with a dropped marker is blamed on Kafka", "[simulation]") {
   SimulationOptions options{.runs = 1};
-  options.seed = 69475;
+  options.seed = GENERATE(17223U, 69475U);
   const SimulationReport report = simulate(options);
   CHECK(report.ok());
   CHECK(to_string(report).find("KAFKA-20734") != std::string::npos);
+}
+
+TEST_CASE("A write that arrives after its producer id has expired is blamed on Kafka before 3.6",
+          "[simulation]") {
+  const SimulationReport report = simulate({.runs = 1, .seed = GENERATE(33882U, 35119U)});
+  CHECK(report.ok());
+  CHECK(to_string(report).find("a late write outlives") != std::string::npos);
 }
 
 TEST_CASE("An offset that an old coordinator forgets is blamed on Kafka", "[simulation]") {

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "tools/simulation/findings.h"
+#include "tools/simulation/log_history.h"
 #include "tools/simulation/plan.h"
 #include "tools/simulation/world.h"
 
@@ -41,6 +42,12 @@ struct Context {
     const Instant time = now() + delay;
     agenda.emplace(time, std::move(action));
     asio::co_spawn(world->io(), world->clock().sleep_until(time), asio::detached);
+  }
+  // A leader that has forgotten a producer knows neither its epoch nor its sequences, and appends a
+  // late batch. The producer's next transaction then commits that batch too.
+  void note_late_writes(const LogHistory& log) {
+    if (log.has_mixed_epochs() && plan.expires_ids && !plan.era.verifies_partitions)
+      findings.broker_defect = "a late write outlives its producer's state (before KIP-890)";
   }
   void trace(const std::string& line) const {
     if (options.trace)

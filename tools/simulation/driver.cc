@@ -10,6 +10,8 @@ namespace {
 
 constexpr Duration usual_tick_interval = milliseconds(250);
 constexpr Duration waiting_tick_interval = std::chrono::seconds(1);
+constexpr const char* dropped_marker_harm =
+    "the marker of a partition without a leader is dropped (KAFKA-20734)";
 
 // The partitions that hold a transaction open although its coordinator has ended it.
 std::set<TopicPartition> hanging_partitions(const minibroker::Cluster& cluster) {
@@ -32,6 +34,7 @@ bool DroppedMarkerWatch::has_dropped_marker(const minibroker::Cluster& cluster) 
   for (const minibroker::PartitionState& it : cluster.partitions(0))
     if (it.leader_id < 0) leaderless_.insert(to_string(TopicPartition{it.topic, it.index}));
   leaderless.insert(leaderless_.begin(), leaderless_.end());
+  ever_leaderless_.insert(leaderless_.begin(), leaderless_.end());
   bool has_dropped = false;
   for (const minibroker::TransactionState& now : cluster.transactions()) {
     const auto before = std::exchange(transactions_[now.transactional_id], now);
@@ -112,8 +115,7 @@ void Driver::tick() {
   fleet_.supervise();
   if (context_.plan.era.has(minibroker::behaviour::drops_markers_without_leader) &&
       context_.plan.replicas > 1 && markers_.has_dropped_marker(context_.cluster))
-    context_.findings.broker_defect =
-        "the marker of a partition without a leader is dropped (KAFKA-20734)";
+    context_.findings.broker_defect = dropped_marker_harm;
   outputs_.update();
   check_offsets();
   operator_.supervise();
@@ -179,6 +181,7 @@ void Driver::judge_standstill(const std::string& failure) {
   for (const TopicPartition& it : hanging_partitions(context_.cluster)) {
     if (!(it.topic.starts_with("__") ? era.verifies_offset_commits : era.verifies_partitions))
       cause = "a late write leaves a hanging transaction (before KIP-890)";
+    if (markers_.was_leaderless(it)) cause = dropped_marker_harm;
     if (it.topic == snapshot_topic &&
         checkers_.at(static_cast<std::size_t>(it.partition)).snapshots().has_lost_records())
       cause = "a transaction hangs because all replicas lost its marker";

@@ -1,6 +1,7 @@
 #include "tools/simulation/log_history.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace fencepost::simulation {
 
@@ -17,6 +18,7 @@ bool LogHistory::update(const minibroker::Cluster& cluster) {
                marker->type == protocol::ControlType::commit ? Fate::committed : Fate::aborted);
       continue;
     }
+    if (header.is_transactional()) note_epoch(header);
     Result<std::vector<protocol::Record>> records = batch.records();
     for (protocol::Record& record : *records) {
       open_[header.producer_id].push_back(entries_.size());
@@ -25,6 +27,12 @@ bool LogHistory::update(const minibroker::Cluster& cluster) {
     if (!header.is_transactional()) decide(header, Fate::committed);
   }
   return true;
+}
+
+void LogHistory::note_epoch(const protocol::RecordBatchHeader& header) {
+  const std::int16_t before = std::exchange(epochs_[header.producer_id], header.producer_epoch);
+  if (open_.contains(header.producer_id) && before != header.producer_epoch)
+    has_mixed_epochs_ = true;
 }
 
 void LogHistory::decide(const protocol::RecordBatchHeader& header, Fate fate) {

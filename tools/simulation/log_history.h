@@ -35,11 +35,14 @@ class LogHistory {
   // Committed transactions and plain batches, in commit order.
   [[nodiscard]] const std::vector<Indexes>& commits() const { return commits_; }
   [[nodiscard]] bool has_open_transaction() const { return !open_.empty(); }
+  // Whether a producer has continued a transaction that an older epoch left open.
+  [[nodiscard]] bool has_mixed_epochs() const { return has_mixed_epochs_; }
   [[nodiscard]] bool has_lost_records() const { return lost_from_ >= 0; }
   [[nodiscard]] std::int64_t lost_from() const { return lost_from_; }  // an offset; -1: no loss
   [[nodiscard]] std::int64_t end_offset() const { return end_offset_; }
 
  private:
+  void note_epoch(const protocol::RecordBatchHeader& header);
   void decide(const protocol::RecordBatchHeader& header, Fate fate);
 
   TopicPartition partition_;
@@ -48,6 +51,8 @@ class LogHistory {
   std::map<std::int64_t, Indexes> open_;  // by producer id
   std::int64_t end_offset_ = 0;
   std::int64_t lost_from_ = -1;
+  std::map<std::int64_t, std::int16_t> epochs_;  // of each producer's last batch
+  bool has_mixed_epochs_ = false;
 };
 
 }  // namespace fencepost::simulation

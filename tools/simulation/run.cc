@@ -37,8 +37,9 @@ Findings play(const Plan& plan, const SimulationOptions& options) {
       std::chrono::hours(1));
   driver.injector().disarm();
   context.trace("the faults are over");
-  // The request that began the retention may have arrived after the one that ended it.
-  if (has_fault(plan, FaultKind::retention)) driver.producers().restore_compaction();
+  // The request that began the retention may arrive after the one that ended it.
+  if (has_fault(plan, FaultKind::retention) && driver.wait(milliseconds(100)))
+    driver.producers().restore_compaction();
   if (driver.feed_and_catch_up("the input is not folded after the faults ended") &&
       remove_obstacles(driver))
     play_epilogue(driver);
