@@ -120,7 +120,7 @@ TEST_CASE("Output that arrives after its abort does not join the next transactio
 
 TEST_CASE("A worker does not exit when a broker that is cut off denies an added partition",
           "[simulation]") {
-  const SimulationReport report = simulate({.runs = 1, .seed = 17083});
+  const SimulationReport report = simulate({.runs = 1, .seed = GENERATE(17083U, 53298U)});
   INFO(to_string(report));
   CHECK(report.paths.at("fault: partition added").runs == 1);
 }

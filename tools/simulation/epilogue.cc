@@ -117,6 +117,9 @@ bool join_second_worker(Driver& driver) {
   const fencing::ProcessorCounters& counters = driver.fleet().process(0)->counters();
   const std::int64_t restored = counters.restored;
   const std::int64_t takeovers = counters.takeovers;
+  // An empty state is not kept. After an accepted loss, only the worker knows which one is.
+  const bool has_empty_state =
+      std::ranges::count(status_of(driver, 0).partitions, 0, &fencing::PartitionStatus::keys) > 0;
   driver.fleet().revive(1);
   if (context.plan.protocol != "eager" || context.input_partitions < 2 || context.plan.has_timers ||
       std::ranges::any_of(driver.checkers(), [](const StateChecker& it) {
@@ -126,7 +129,7 @@ bool join_second_worker(Driver& driver) {
   if (!driver.require([&] { return counters.takeovers > takeovers; },
                       "a worker does not resume after an eager rebalance"))
     return false;
-  if (counters.restored > restored)
+  if (counters.restored > restored && !has_empty_state)
     context.findings.report_wrong_state(
         "an eager rebalance reads the snapshots of a partition that stays");
   context.findings.reach(kept_path);
