@@ -144,7 +144,7 @@ TEST_CASE("A deposed leader's short log is not taken for a truncation", "[simula
 
 TEST_CASE("An offset that is lost with a dropped marker is blamed on Kafka", "[simulation]") {
   SimulationOptions options{.runs = 1};
-  options.seed = GENERATE(17223U, 69475U);
+  options.seed = GENERATE(17223U, 69475U, 99661U);
   const SimulationReport report = simulate(options);
   CHECK(report.ok());
   CHECK(to_string(report).find("KAFKA-20734") != std::string::npos);

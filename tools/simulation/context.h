@@ -10,12 +10,16 @@
 #include <memory>
 #include <string>
 
+#include "minibroker/behaviours.h"
 #include "tools/simulation/findings.h"
 #include "tools/simulation/log_history.h"
 #include "tools/simulation/plan.h"
 #include "tools/simulation/world.h"
 
 namespace fencepost::simulation {
+
+inline constexpr const char* dropped_marker_harm =
+    "the marker of a partition without a leader is dropped (KAFKA-20734)";
 
 struct Policies {
   fencing::SafetyPolicy safety;
@@ -43,9 +47,12 @@ struct Context {
     agenda.emplace(time, std::move(action));
     asio::co_spawn(world->io(), world->clock().sleep_until(time), asio::detached);
   }
-  // A leader that has forgotten a producer knows neither its epoch nor its sequences, and appends a
-  // late batch. The producer's next transaction then commits that batch too.
-  void note_late_writes(const LogHistory& log) {
+  void note_broker_defects(const LogHistory& log) {
+    if (log.has_skipped_marker() && plan.replicas > 1 &&
+        plan.era.has(minibroker::behaviour::drops_markers_without_leader))
+      findings.broker_defect = dropped_marker_harm;
+    // A leader that has forgotten a producer knows neither its epoch nor its sequences, and appends
+    // a late batch. The producer's next transaction then commits that batch too.
     if (log.has_mixed_epochs() && plan.expires_ids && !plan.era.verifies_partitions)
       findings.broker_defect = "a late write outlives its producer's state (before KIP-890)";
   }

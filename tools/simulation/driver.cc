@@ -10,8 +10,6 @@ namespace {
 
 constexpr Duration usual_tick_interval = milliseconds(250);
 constexpr Duration waiting_tick_interval = std::chrono::seconds(1);
-constexpr const char* dropped_marker_harm =
-    "the marker of a partition without a leader is dropped (KAFKA-20734)";
 
 // The partitions that hold a transaction open although its coordinator has ended it.
 std::set<TopicPartition> hanging_partitions(const minibroker::Cluster& cluster) {

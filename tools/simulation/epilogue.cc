@@ -82,9 +82,9 @@ bool start_behind_open_transaction(Driver& driver) {
   // A mismatch in another partition restarts the worker, and with it the time to a stall.
   const bool may_have_restarted = std::ranges::any_of(
       driver.checkers(), [](const StateChecker& it) { return it.may_lack_snapshots(); });
-  // Under a quota, the takeover of another partition can be what holds this one up.
-  const bool is_explained = diagnosis.find("transaction") != std::string::npos ||
-                            (context.plan.has_quotas && !diagnosis.empty());
+  // Under a quota, the takeover may not have read as far as the transaction yet.
+  const bool is_explained =
+      diagnosis.find("transaction") != std::string::npos || context.plan.has_quotas;
   if (!is_explained && !may_have_restarted)
     context.findings.report_wrong_state(fmt::format(
         "a takeover behind an open transaction {}: {:?}",

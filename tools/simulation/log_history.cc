@@ -38,6 +38,8 @@ void LogHistory::note_epoch(const protocol::RecordBatchHeader& header) {
 void LogHistory::decide(const protocol::RecordBatchHeader& header, Fate fate) {
   auto transaction = open_.extract(header.producer_id);
   if (!transaction) return;
+  if (header.is_control_batch() && header.producer_epoch > epochs_[header.producer_id] + 1)
+    has_skipped_marker_ = true;
   for (const std::size_t index : transaction.mapped()) {
     entries_[index].fate = fate;
     entries_[index].marker_offset = header.base_offset;

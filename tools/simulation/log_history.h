@@ -37,6 +37,8 @@ class LogHistory {
   [[nodiscard]] bool has_open_transaction() const { return !open_.empty(); }
   // Whether a producer has continued a transaction that an older epoch left open.
   [[nodiscard]] bool has_mixed_epochs() const { return has_mixed_epochs_; }
+  // Whether a transaction was ended by a later one's marker, which is two or more epochs newer.
+  [[nodiscard]] bool has_skipped_marker() const { return has_skipped_marker_; }
   [[nodiscard]] bool has_lost_records() const { return lost_from_ >= 0; }
   [[nodiscard]] std::int64_t lost_from() const { return lost_from_; }  // an offset; -1: no loss
   [[nodiscard]] std::int64_t end_offset() const { return end_offset_; }
@@ -53,6 +55,7 @@ class LogHistory {
   std::int64_t lost_from_ = -1;
   std::map<std::int64_t, std::int16_t> epochs_;  // of each producer's last batch
   bool has_mixed_epochs_ = false;
+  bool has_skipped_marker_ = false;
 };
 
 }  // namespace fencepost::simulation

@@ -81,7 +81,7 @@ void OutputChecker::expect_dead_timer(int origin, const std::string& key, std::i
 void OutputChecker::update() {
   for (Log& log : logs_) {
     log.history.update(context_.cluster);
-    context_.note_late_writes(log.history);
+    context_.note_broker_defects(log.history);
     for (; log.commits_read < log.history.commits().size(); ++log.commits_read)
       for (const std::size_t index : log.history.commits()[log.commits_read])
         add_actual(log.history.partition(), log.history.entries()[index].record);

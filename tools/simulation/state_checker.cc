@@ -29,7 +29,7 @@ StateChecker::StateChecker(Context& context, int partition, OutputChecker& outpu
 void StateChecker::update() {
   const bool has_input = input_.update(context_.cluster);
   const bool has_snapshots = snapshots_.update(context_.cluster);
-  if (has_snapshots) context_.note_late_writes(snapshots_);
+  if (has_snapshots) context_.note_broker_defects(snapshots_);
   if (has_input || has_snapshots) check_commits();
 }
 
@@ -138,7 +138,7 @@ void StateChecker::take_effect(const Effect& effect) {
 // A flush stamps its records after its last call, and the next call comes after the flush.
 bool StateChecker::has_journal_up_to(std::int64_t time_ms) {
   journal_.update(context_.cluster);
-  context_.note_late_writes(journal_);
+  context_.note_broker_defects(journal_);
   const auto state = context_.cluster.partition(journal_topic, partition_, 0);
   if (!state || state->leader_id < 0 || state->log_end_offset != journal_.end_offset())
     return false;
