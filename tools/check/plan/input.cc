@@ -2,6 +2,8 @@
 
 #include <functional>
 
+#include "client/producer/partitioner.h"
+
 namespace fencepost::check {
 
 namespace {
@@ -124,23 +126,8 @@ RecordList committed_records(const Input& input) {
   return records;
 }
 
-// MurmurHash2 with Kafka's seed.
 int partition_for_key(std::string_view key, int partition_count) {
-  constexpr std::uint32_t factor = 0x5bd1e995;
-  const auto little_endian = [](std::string_view bytes) {
-    std::uint32_t word = 0;
-    for (std::size_t at = 0; at < bytes.size(); ++at)
-      word |= std::uint32_t{static_cast<std::uint8_t>(bytes[at])} << (8 * at);
-    return word;
-  };
-  std::uint32_t hash = 0x9747b28c ^ static_cast<std::uint32_t>(key.size());
-  for (; key.size() >= 4; key.remove_prefix(4)) {
-    const std::uint32_t word = little_endian(key.substr(0, 4)) * factor;
-    hash = (hash * factor) ^ ((word ^ (word >> 24)) * factor);
-  }
-  if (!key.empty()) hash = (hash ^ little_endian(key)) * factor;
-  hash = (hash ^ (hash >> 13)) * factor;
-  return static_cast<int>((hash ^ (hash >> 15)) & 0x7fffffff) % partition_count;
+  return client::partition_of_key(key, partition_count);
 }
 
 }  // namespace fencepost::check
