@@ -88,12 +88,12 @@ int fence_one(const TxnOptions& options, ClusterCommand& command, const std::str
   if (!options.is_confirmed) {
     const std::optional<std::int64_t> active_at = risks->last_activity_ms;
     if (active_at) warn_of_live_producer(name, id, txn::wall_clock_ms(command) - *active_at);
-    txn::print_action(
-        options,
-        fmt::format("would fence the producer of {}; --yes{} does it", id,
-                    needs_force ? " --force" : ""),
-        {{"TransactionalId", "Outcome", "LeaderlessPartitions", "LastActivityMs"},
-         {{id, std::string("would fence"), leaderless, active_at ? Cell(*active_at) : Cell()}}});
+    txn::print_action(options,
+                      fmt::format("would fence the producer of {}; --yes{} does it", id,
+                                  needs_force ? " --force" : ""),
+                      {{"TransactionalId", "Outcome", "LeaderlessPartitions", "LastActivityMs"},
+                       {{id, std::string("would fence"), leaderless,
+                         active_at ? tools::Cell(*active_at) : tools::Cell()}}});
     return exit_held;
   }
   if (needs_force) {

@@ -54,7 +54,8 @@ void print_hanging(const TxnOptions& options, const std::vector<client::HangingT
     for (const auto& [label, command] :
          {std::pair(usual, remedy.command), std::pair("if it was committed", remedy.if_committed),
           std::pair("if it was aborted", remedy.if_aborted)}) {
-      if (options.is_json) table.rows[i].push_back(command.empty() ? Cell() : Cell(command));
+      if (options.is_json)
+        table.rows[i].push_back(command.empty() ? tools::Cell() : tools::Cell(command));
       if (!command.empty())
         lines +=
             fmt::format("{} at offset {}, {}: {}\n", escape_controls(to_string(shown[i].partition)),

@@ -154,7 +154,7 @@ std::string lag_text(const client::GroupLag& lag) {
     if (column.heading != nullptr) table.columns.emplace_back(column.heading);
   table.columns.emplace_back("Verdict");
   for (const PartitionLag& it : lag.partitions) {
-    std::vector<Cell>& row = table.rows.emplace_back(1, to_string(it.partition));
+    std::vector<tools::Cell>& row = table.rows.emplace_back(1, to_string(it.partition));
     const auto figures = lag_figures(it);
     const std::string mark = it.read_failure ? "<=" : it.counts.is_estimate ? "~" : "";
     for (std::size_t i = 0; i < figures.size(); ++i) {
@@ -176,7 +176,7 @@ std::string lag_json_lines(const client::GroupLag& lag) {
                           it.partition.topic, it.partition.partition,
                           std::string(verdict_words(it.verdict).code), it.counts.is_estimate});
     for (const LagFigure figure : lag_figures(it))
-      table.rows.back().push_back(figure ? Cell(*figure) : Cell());
+      table.rows.back().push_back(figure ? tools::Cell(*figure) : tools::Cell());
   }
   return to_json_lines(table);
 }
