@@ -195,7 +195,7 @@ TEST_CASE("An answer with another correlation id ends the connection", "[client]
   const auto connection = world.connect();
   const auto result = world.run(connection->call(heartbeat(1)));
   CHECK(result.error().kind == ErrorKind::unknown_outcome);
-  CHECK(result.error().text.find("correlation id 41 where 1 was due") != std::string::npos);
+  CHECK(result.error().text.find("correlation id 41 instead of 1") != std::string::npos);
   CHECK_FALSE(connection->is_open());
 }
 
