@@ -128,7 +128,7 @@ def test_sasl_users_and_a_key_store(monkeypatch, tmp_path, users):
     [
         ("\nnum.partitions=many", "file, line 2: num.partitions has to be"),
         ("listeners=INSIDE://:1", "INSIDE needs a protocol"),
-        ("listeners=SSL://:1,ssl://:2", "two listeners have the name SSL"),
+        ("listeners=SSL://:1,ssl://:2", "two listeners for SSL"),
         ("listeners=SSL://:1", "needs a certificate"),
         ("listeners=CONTROLLER://:1", "only controller listeners"),
         ("listeners=SSL://:1\nadvertised.listeners=X://h:1", "line 2: X is advertised"),
