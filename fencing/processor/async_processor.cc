@@ -82,11 +82,22 @@ asio::awaitable<void> AsyncProcessor::watch_membership() {
       services_->board->set_phase(ProcessorPhase::running);
     else
       services_->board->set_phase(ProcessorPhase::joining, clock.now() + stall_time);
-    if (tasks_.empty())
-      co_await client::wait_until(changed_, clock, clock.now() + std::chrono::seconds(1));
-    else
+    if (!tasks_.empty()) {
       co_await changed_.wait();
+      continue;
+    }
+    const bool has_changed =
+        co_await client::wait_until(changed_, clock, clock.now() + std::chrono::seconds(1));
+    if (has_changed || !is_member) continue;
+    // The group revokes the partitions of a deleted topic, possibly before a task has noticed it.
+    const Result<void> exists = co_await services_->topics.check_input_exists();
+    if (!exists) fail(exists.error());
   }
+}
+
+void AsyncProcessor::fail(const Error& error) {
+  if (!failure_) failure_ = error;
+  stop();
 }
 
 ProcessorStatus AsyncProcessor::status() const {
@@ -113,9 +124,7 @@ void AsyncProcessor::start_task(const TopicPartition& input) {
   asio::co_spawn(executor_, task->run(),
                  [this, task](const std::exception_ptr& thrown, const Result<void>& ended) {
                    if (thrown) std::rethrow_exception(thrown);
-                   if (ended) return;
-                   if (!failure_) failure_ = ended.error();
-                   stop();
+                   if (!ended) fail(ended.error());
                  });
 }
 
@@ -136,6 +145,7 @@ asio::awaitable<void> AsyncProcessor::stop_tasks(Partitions partitions, bool is_
     tasks_.erase(input);
   }
   joins_at_revocation_ = membership_.joins();
+  services_->topics.doubt_input();
   changed_.set();
 }
 

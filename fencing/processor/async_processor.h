@@ -46,6 +46,7 @@ class AsyncProcessor {
   asio::awaitable<void> start_tasks(Partitions partitions);
   asio::awaitable<void> stop_tasks(Partitions partitions, bool is_lost);
   asio::awaitable<void> watch_membership();
+  void fail(const Error& error);
   void set_warning_handlers(bool is_on);
 
   asio::any_io_executor executor_;
@@ -61,7 +62,7 @@ class AsyncProcessor {
   // taught, the same flush would do so again each time the partition returns.
   std::map<TopicPartition, FlushLimits> limits_;
   int joins_at_revocation_ = 0;
-  std::optional<Error> failure_;  // of the first task that failed
+  std::optional<Error> failure_;  // the first one
   bool has_ended_ = false;
   client::Event changed_;  // tasks_ or has_ended_
   client::Event watch_ended_;

@@ -156,6 +156,32 @@ Duration TopicWatch::keep_alive_interval() const {
       std::clamp(expiry_ms_.value_or(INT64_MAX) / 4, keep_alive_ms_min, keep_alive_ms_max));
 }
 
+client::Task<void> TopicWatch::check_input_exists() {
+  const Instant begin = cluster_.clock().now();
+  if (begin < input_check_at_) co_return Result<void>();
+  std::vector<std::string> topics(1, input_);
+  const Result<protocol::MetadataResponse> metadata =
+      co_await cluster_.refresh_metadata(std::move(topics));
+  has_seen_input_ |= input_partitions_ > 0 || cluster_.partition_count(input_) > 0;
+  const protocol::ErrorCode code =
+      metadata ? client::first_error(*metadata) : protocol::ErrorCode::none;
+  if (!has_seen_input_ || !client::is_missing(code)) {
+    input_missing_since_.reset();
+    input_check_at_ = begin + interval;
+    co_return Result<void>();
+  }
+  // A broker that has just restarted may not know the topic yet.
+  const Instant since = input_missing_since_.value_or(begin);
+  input_missing_since_ = since;
+  if (begin < since + cluster_.options().connection.request_timeout) co_return Result<void>();
+  co_return client::error_of("Metadata of " + input_, code);
+}
+
+void TopicWatch::doubt_input() {
+  input_check_at_ = {};
+  input_missing_since_.reset();
+}
+
 client::Task<std::int32_t> TopicWatch::output_partitions(std::string topic, std::int32_t needed) {
   if (topic == snapshots_)
     co_return Error{ErrorKind::refused, "output cannot go to the snapshot topic " + topic};

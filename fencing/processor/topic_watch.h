@@ -33,6 +33,13 @@ class TopicWatch {
   // How often an idle partition commits, so that its offset and its transactional id do not expire.
   [[nodiscard]] Duration keep_alive_interval() const;
 
+  // For an instance without partitions, which has no fetch that would fail. It sends a request
+  // every `interval`, and at every call while the input is missing. Error: refused, if the input
+  // existed and has been missing for the request timeout.
+  client::Task<void> check_input_exists();
+  // Makes the next check_input_exists() send its request.
+  void doubt_input();
+
   // The partition count of an output topic, at most `interval` old while brokers respond. It is
   // looked up at once if it is below `needed`, which is at least 1. Errors: refused for a missing
   // topic or ACL; those of a call.
@@ -59,6 +66,9 @@ class TopicWatch {
   Result<PartitionCounts> counts_ = PartitionCounts();
   Uuid input_id_;
   std::int32_t input_partitions_ = 0;
+  bool has_seen_input_ = false;
+  Instant input_check_at_{};
+  std::optional<Instant> input_missing_since_;
   std::optional<Error> refusal_;
   std::optional<std::int64_t> expiry_ms_;  // the shorter one of offsets and transactional ids
   std::map<std::string, OutputTopic> outputs_;

@@ -2,6 +2,8 @@
 // double or bring back an event. With the fence off the same plan shows what the fence is for.
 #include "fencing/example/worker.h"
 
+#include <list>
+
 #include "protocol/messages/create_partitions.h"
 #include "protocol/messages/delete_topics.h"
 #include "tests/simulated_cluster.h"
@@ -90,6 +92,11 @@ struct ServiceWorld : tests::SimulatedCluster {
       REQUIRE(run(events.flush()).ok());
       produced += 3;
     }
+  }
+  void delete_topic(const std::string& name) {
+    protocol::DeleteTopicsRequest request;
+    request.topics.emplace_back().name = name;
+    REQUIRE(run(client.call_any(std::move(request))).ok());
   }
   void add_partitions(const std::string& name, int count) {
     protocol::CreatePartitionsRequest request;
@@ -486,14 +493,30 @@ TEST_CASE("A worker whose topic is deleted ends with its name", "[fencing][examp
   world.wait(3);
   world.produce(4);
   world.wait(2);
-  protocol::DeleteTopicsRequest request;
-  request.topics.emplace_back().name = topic;
-  REQUIRE(world.run(world.client.call_any(std::move(request))).ok());
+  world.delete_topic(topic);
   if (topic == "state") world.produce(4);
   world.wait(90);
   REQUIRE(one.running->has_value());
   CHECK((*one.running)->error().kind == ErrorKind::refused);
   CHECK((*one.running)->error().text.find("there is no such topic") != std::string::npos);
+}
+
+TEST_CASE("Workers that are left without partitions by a deleted input end too",
+          "[fencing][example]") {
+  const GroupProtocol protocol =
+      GENERATE(GroupProtocol::eager, GroupProtocol::cooperative, GroupProtocol::consumer);
+  ServiceWorld world;
+  std::list<Process> workers;  // one more than the input has partitions
+  for (const char* name : {"one", "two", "three", "four"})
+    workers.emplace_back(world, name, protocol);
+  world.wait(10);
+  world.delete_topic("in");
+  world.wait(45);
+  for (const Process& it : workers) {
+    REQUIRE(it.running->has_value());
+    CHECK((*it.running)->error().text.find("there is no such topic") != std::string::npos);
+  }
+  world.check_nothing_is_left();
 }
 
 TEST_CASE("A worker goes on after whatever passes", "[fencing][example]") {
