@@ -83,6 +83,10 @@ Task<std::vector<PartitionProducers>> describe_at_once(ClusterClient& cluster,
   co_return all;
 }
 
+protocol::ErrorCode state_error(const DescribedTransaction& described) {
+  return described.state.error_code;
+}
+
 Task<DescribedTransaction> describe_once(ClusterClient& cluster, std::string transactional_id,
                                          CallOptions options) {
   protocol::DescribeTransactionsRequest request;
@@ -150,19 +154,12 @@ Task<DescribedTransaction> describe_transaction(ClusterClient& cluster,
   RetryPolicy policy;
   policy.time_max = cluster.options().connection.request_timeout;
   policy.repeat_unknown_outcome = true;
-  Backoff backoff(policy, cluster.clock().now(), 0);
-  while (true) {
+  const Attempt<DescribedTransaction> attempt = [&](bool fresh_lookup) {
     CallOptions options;
-    options.fresh_lookup = backoff.needs_fresh_lookup();
-    Result<DescribedTransaction> described =
-        co_await describe_once(cluster, transactional_id, options);
-    const Instant now = cluster.clock().now();
-    const std::optional<Instant> again = described.ok()
-                                             ? backoff.after(described->state.error_code, now)
-                                             : backoff.after(described.error(), now);
-    if (!again.has_value()) co_return described;
-    co_await cluster.clock().sleep_until(*again);
-  }
+    options.fresh_lookup = fresh_lookup;
+    return describe_once(cluster, transactional_id, options);
+  };
+  co_return co_await run_with_retries(cluster.clock(), policy, 0, attempt, state_error);
 }
 
 Task<std::vector<PartitionProducers>> describe_producers(ClusterClient& cluster,

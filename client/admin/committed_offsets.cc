@@ -16,6 +16,11 @@ namespace {
 
 constexpr int last_single_group_offset_fetch = 7;
 
+// The error of a partition is a result, and is not retried.
+protocol::ErrorCode group_error(const protocol::OffsetFetchResponse& response) {
+  return response.error_code;
+}
+
 // Fetches stable offsets for `partitions`, or all committed offsets if it is empty.
 Task<std::vector<FetchedOffset>> sample_offsets(ClusterClient& cluster, std::string group,
                                                 std::set<TopicPartition> partitions) {
@@ -31,25 +36,18 @@ Task<std::vector<FetchedOffset>> sample_offsets(ClusterClient& cluster, std::str
   RetryPolicy policy;
   policy.time_max = cluster.options().connection.request_timeout;
   policy.repeat_unknown_outcome = true;
-  Backoff backoff(policy, cluster.clock().now(), 0);
-  while (true) {
+  const Attempt<protocol::OffsetFetchResponse> attempt = [&](bool fresh_lookup) {
     CallOptions call;
     call.version_max = last_single_group_offset_fetch;
-    call.fresh_lookup = backoff.needs_fresh_lookup();
-    const Result<protocol::OffsetFetchResponse> response =
-        co_await cluster.call_coordinator(CoordinatorType::group, group, request, call);
-    const Instant now = cluster.clock().now();
-    const std::optional<Instant> again = response.ok() ? backoff.after(response->error_code, now)
-                                                       : backoff.after(response.error(), now);
-    if (again) {
-      co_await cluster.clock().sleep_until(*again);
-      continue;
-    }
-    if (!response) co_return response.error();
-    if (response->error_code != protocol::ErrorCode::none)
-      co_return error_of("OffsetFetch of " + group, response->error_code);
-    co_return fetched_offsets(*response);
-  }
+    call.fresh_lookup = fresh_lookup;
+    return cluster.call_coordinator(CoordinatorType::group, group, request, call);
+  };
+  const Result<protocol::OffsetFetchResponse> response =
+      co_await run_with_retries(cluster.clock(), policy, 0, attempt, group_error);
+  if (!response) co_return response.error();
+  if (response->error_code != protocol::ErrorCode::none)
+    co_return error_of("OffsetFetch of " + group, response->error_code);
+  co_return fetched_offsets(*response);
 }
 
 void store_offsets(const std::vector<FetchedOffset>& fetched, CommittedOffsets& result) {

@@ -75,20 +75,28 @@ class Backoff {
 template <class Response>
 using Attempt = std::function<Task<Response>(bool fresh_lookup)>;
 
+struct FirstError {
+  template <class Response>
+  protocol::ErrorCode operator()(const Response& response) const {
+    return first_error(response);
+  }
+};
+
 // Calls `attempt` until it gives an answer that asks for no repetition, and returns the last
-// answer or error. The pauses are on the clock, which must outlive the call.
-template <class Response>
+// answer or error. The pauses are on the clock, which must outlive the call. `code_of` picks the
+// error code that decides.
+template <class Response, class CodeOf = FirstError>
 Task<Response> run_with_retries(Clock& clock, RetryPolicy policy, std::uint64_t seed,
-                                Attempt<Response> attempt) {
+                                Attempt<Response> attempt, CodeOf code_of = {}) {
   Backoff backoff(policy, clock.now(), seed);
   while (true) {
     Result<Response> result = co_await attempt(backoff.needs_fresh_lookup());
-    const std::optional<Instant> again =
-        result.ok() ? backoff.after(first_error(result.value()), clock.now())
-                    : backoff.after(result.error(), clock.now());
+    const std::optional<Instant> again = result.ok()
+                                             ? backoff.after(code_of(result.value()), clock.now())
+                                             : backoff.after(result.error(), clock.now());
     if (!again.has_value() || (policy.should_stop && policy.should_stop())) co_return result;
     if (policy.on_lasting_failure && backoff.is_lasting(clock.now()))
-      policy.on_lasting_failure(result.ok() ? explained(first_error(result.value()))
+      policy.on_lasting_failure(result.ok() ? explained(code_of(result.value()))
                                             : result.error().text);
     co_await clock.sleep_until(*again);
   }

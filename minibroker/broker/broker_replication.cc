@@ -52,9 +52,8 @@ void ask_for(protocol::FetchRequest& request, const TopicPartition& partition,
 }
 
 const PartitionLog* hosted_log(const Replicas* replicas, const TopicPartition& partition) {
-  if (replicas == nullptr) return nullptr;
-  const auto found = replicas->all().find(partition);
-  return found == replicas->all().end() ? nullptr : &found->second.log;
+  const Replica* replica = replicas == nullptr ? nullptr : replicas->find(partition);
+  return replica == nullptr ? nullptr : &replica->log;
 }
 
 void take_answer(Replica& replica, const Answer& answered, const PartitionLog* leader) {

@@ -3,9 +3,9 @@
 #pragma once
 
 #include <cstdint>
-#include <limits>
 #include <set>
 
+#include "minibroker/log/fetch_session.h"
 #include "protocol/topic_partition.h"
 
 namespace fencepost::minibroker {
@@ -18,7 +18,7 @@ struct FollowerSession {
   // Follows the session id of a response.
   void go_on(std::int32_t session_id) {
     id = session_id;
-    epoch = id == 0 ? 0 : epoch % std::numeric_limits<std::int32_t>::max() + 1;
+    epoch = id == 0 ? 0 : next_session_epoch(epoch);
   }
 };
 

@@ -117,6 +117,11 @@ void Replicas::follow(const TopicPartition& partition, Replica& replica,
   if (was_leader || is_leader) changes.push_back({partition, is_leader, image.leader_epoch});
 }
 
+const Replica* Replicas::find(const TopicPartition& partition) const {
+  const auto found = replicas_.find(partition);
+  return found == replicas_.end() ? nullptr : &found->second;
+}
+
 Replica* Replicas::find(const TopicPartition& partition) {
   const auto found = replicas_.find(partition);
   return found == replicas_.end() ? nullptr : &found->second;

@@ -72,6 +72,7 @@ class Replicas {
   // The leader's replica; nothing with `error` set when this broker does not lead the partition.
   Replica* leader(const TopicPartition& partition, protocol::ErrorCode& error);
   Replica* find(const TopicPartition& partition);
+  const Replica* find(const TopicPartition& partition) const;
   const std::map<TopicPartition, Replica>& all() const { return replicas_; }
 
   // NOT_ENOUGH_REPLICAS when an append with acks=-1 may not begin.

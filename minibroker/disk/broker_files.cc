@@ -303,8 +303,8 @@ bool BrokerFiles::has_deleted_topic(const MetadataImage& image) const {
 
 void BrokerFiles::close(const Replicas& replicas) {
   for (auto& [partition, kept] : kept_)
-    if (const auto found = replicas.all().find(partition); found != replicas.all().end())
-      kept.files.close(found->second.log, *storage_);
+    if (const Replica* replica = replicas.find(partition))
+      kept.files.close(replica->log, *storage_);
 }
 
 }  // namespace fencepost::minibroker

@@ -16,12 +16,12 @@ constexpr std::int32_t final_epoch = -1;
 // Kafka's min.incremental.fetch.session.eviction.ms, which is no configuration.
 constexpr Duration eviction_age = std::chrono::minutes(2);
 
-std::int32_t next_epoch(std::int32_t epoch) {
+}  // namespace
+
+std::int32_t next_session_epoch(std::int32_t epoch) {
   if (epoch < 0) return final_epoch;
   return epoch == std::numeric_limits<std::int32_t>::max() ? 1 : epoch + 1;
 }
-
-}  // namespace
 
 // ---- one session
 
@@ -132,7 +132,7 @@ FetchContext FetchSessions::go_on(const FetchRequest& request, bool has_topic_id
   }
   session.used = now;
   session.counted_size = session.partitions.size();
-  session.epoch = next_epoch(session.epoch);
+  session.epoch = next_session_epoch(session.epoch);
   context.kind = Kind::incremental;
   context.session_id = request.session_id;
   context.epoch = session.epoch;

@@ -25,6 +25,9 @@
 
 namespace fencepost::minibroker {
 
+// The epoch of the request after one with this epoch. It wraps around to 1.
+std::int32_t next_session_epoch(std::int32_t epoch);
+
 // A partition that is asked for. By id, the name is empty while no topic has the id.
 struct FetchTarget {
   std::string topic;

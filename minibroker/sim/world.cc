@@ -120,9 +120,8 @@ std::optional<PartitionState> World::partition(const TopicPartition& partition,
 const PartitionLog* World::leader_log(const TopicPartition& partition) const {
   const PartitionImage* image = controller_.find_partition(partition);
   if (image == nullptr || image->leader_id < 0) return nullptr;
-  const auto& hosted = nodes_.at(image->leader_id).broker.replicas().all();
-  const auto replica = hosted.find(partition);
-  return replica == hosted.end() ? nullptr : &replica->second.log;
+  const Replica* replica = nodes_.at(image->leader_id).broker.replicas().find(partition);
+  return replica == nullptr ? nullptr : &replica->log;
 }
 
 SharedBytes World::replicated_batches(const TopicPartition& partition, std::int64_t offset) const {

@@ -175,8 +175,10 @@ std::string lag_json_lines(const client::GroupLag& lag) {
     table.rows.push_back({to_string(it.partition), std::string("verdict"), verdict_text(it),
                           it.partition.topic, it.partition.partition,
                           std::string(verdict_words(it.verdict).code), it.counts.is_estimate});
-    for (const LagFigure figure : lag_figures(it))
-      table.rows.back().push_back(figure ? tools::Cell(*figure) : tools::Cell());
+    for (const LagFigure figure : lag_figures(it)) {
+      tools::Cell& cell = table.rows.back().emplace_back();
+      if (figure) cell = *figure;
+    }
   }
   return to_json_lines(table);
 }
