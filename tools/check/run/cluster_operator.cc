@@ -44,6 +44,10 @@ std::set<TopicPartition> partitions_with(const RecordList& records) {
   return partitions;
 }
 
+bool is_in_odd_partition(const TopicRecord& record) {
+  return record.partition.partition % 2 == 1;
+}
+
 std::size_t encoded_size_bound(const protocol::NewRecord& record) {
   const auto size_of = [](const protocol::OptionalBytes& it) { return 16 + (it ? it->size() : 0); };
   std::size_t size = size_of(record.key) + size_of(record.value);
@@ -102,9 +106,12 @@ void ClusterOperator::write_two_aborts(const std::vector<RecordList>& rows) {
 
 // After compaction, a partition has an empty control batch, a missing batch, an empty batch, and
 // a batch that lacks its first and its last record. That last one replaces the wave's last marker.
+// In odd partitions no batch is missing, and the empty one has two offsets.
 void ClusterOperator::write_among_superseded(std::vector<RecordList> rows,
                                              const RecordList& records) {
   rows.resize(std::max<std::size_t>(rows.size(), 4));
+  std::ranges::copy_if(rows[1], std::back_inserter(rows[2]), is_in_odd_partition);
+  std::erase_if(rows[1], is_in_odd_partition);
   for (RecordList& row : rows)
     for (TopicRecord& it : row)
       it.headers.push_back(
@@ -130,7 +137,8 @@ void ClusterOperator::delete_records(const std::map<TopicPartition, std::int64_t
 }
 
 // Takes as many offsets as there are records: in each partition, two markers replace the first two.
-// The inner transaction is compressed and ends first, so the broker lists it first.
+// The inner transaction is compressed and ends first, so the broker lists it first. In odd
+// partitions it has no records, so the broker does not list it.
 void ClusterOperator::write_overlapping_aborts(const RecordList& records) {
   ClusterOperator other(gateway_, transaction_timeout_);
   other.transactional_id_ += "-other";
@@ -144,7 +152,7 @@ void ClusterOperator::write_overlapping_aborts(const RecordList& records) {
     if (index < 2)
       partitions.at(index).insert(it.partition);
     else
-      shares.at(index % 2).push_back(it);
+      shares.at(is_in_odd_partition(it) ? 0 : index % 2).push_back(it);
   }
   const std::size_t count = partitions[1].empty() ? 1 : 2;
   for (std::size_t index = 0; index < count; ++index) {
