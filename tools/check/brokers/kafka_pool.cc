@@ -55,8 +55,12 @@ KafkaLease::KafkaLease(KafkaPool& pool, std::shared_ptr<kafka::LocalCluster> clu
       })) {}
 
 KafkaLease::~KafkaLease() {
+  const bool is_reusable = cluster_->failure().empty() && can_be_reset();
   world_.reset();
-  if (!cluster_->failure().empty()) return;
+  if (!is_reusable) {
+    pool_.on_lasting_thread([this] { cluster_.reset(); });
+    return;
+  }
   const std::scoped_lock lock(pool_.idle_mutex_);
   pool_.idle_.push_back(std::move(cluster_));
 }
@@ -64,6 +68,22 @@ KafkaLease::~KafkaLease() {
 void KafkaLease::restart(int broker) {
   if (cluster_->is(broker, kafka::ProcessState::down))
     pool_.on_lasting_thread([&] { cluster_->set_state(broker, kafka::ProcessState::running); });
+}
+
+// Before 4.0, a group coordinator remembers its leader epochs beyond the deletion of the offsets
+// topic. It would ignore its election in the new topic, and respond with NOT_COORDINATOR for ever.
+bool KafkaLease::can_be_reset() {
+  if (cluster_->distribution().release >= std::pair(4, 0)) return true;
+  kafka::AdminChannel& admin = world_->admin();
+  for (const int broker : admin.healthy_brokers()) {
+    const Result<protocol::MetadataResponse> metadata = admin.metadata(broker);
+    if (!metadata) return false;
+    for (const auto& topic : metadata->topics)
+      if (topic.name == minibroker::consumer_offsets_topic &&
+          std::ranges::any_of(topic.partitions, [](const auto& it) { return it.leader_epoch > 0; }))
+        return false;
+  }
+  return std::ssize(admin.healthy_brokers()) == pool_.plan_.shape.brokers;
 }
 
 void KafkaLease::delete_topics() {

@@ -1,5 +1,6 @@
 // The real clusters of `check --kafka`. A cluster serves one run at a time. Between two runs, all
 // its topics are deleted, the coordinators' too, so that no group or transactional id survives.
+// A cluster that would not recover from that is replaced.
 #pragma once
 
 #include <asio/thread_pool.hpp>
@@ -31,6 +32,7 @@ class KafkaLease {
 
  private:
   friend KafkaPool;
+  [[nodiscard]] bool can_be_reset();
   void delete_topics();
 
   KafkaPool& pool_;
