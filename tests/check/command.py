@@ -108,6 +108,21 @@ def case_kafka_hole() -> None:
     assert [it["status"] for it in report["trials"]] == ["passed", "kafka_hole"], report
 
 
+def case_paused_cluster() -> None:
+    def wrong_in_paused_trials(count: int) -> list[str]:
+        """In the first attempts, the wrapper stops the check for a while and starts a wrong relay."""
+        script = f"""case $FENCEPOST_SHARED in *aborted-input*) echo >> "$0" ;; *) exec "$@" ;; esac
+            [ $(wc -l < "$0") -le {count} ] || exec "$@"
+            kill -STOP $PPID; sleep 3; kill -CONT $PPID
+            exec "$@" --mistake uncommitted"""
+        return ["sh", "-c", script, str(Path(tempfile.mkdtemp(), "attempts")), *relay()]
+
+    report = json.loads(check("--json --only aborted-input", wrong_in_paused_trials(1), 0))
+    assert "aborted-input failed once (8 records copied from aborted input)" in report["warnings"][0], report
+    assert "copied from aborted input" in check("--only aborted-input", wrong_in_paused_trials(2), 1)
+    assert "copied from aborted input" in check("--strict --only aborted-input", wrong_in_paused_trials(1), 1)
+
+
 def case_reports() -> None:
     Path("records.jsonl").write_text("".join(f'{{"key": "k{n % 4}", "value": "<i>{n}"}}\n' for n in range(24)))
     options = "--records records.jsonl --json --junit out.xml --html out.html --only aborted-input+move-leader"

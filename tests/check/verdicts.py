@@ -77,7 +77,6 @@ CASES = {
     "postgres-no-offsets": Case("postgres", "{run} --no-offsets", "effect-repeated", "--quick", POSTGRES),
     "worker": Case("worker", ""),
     "worker-unfenced": Case("worker", "--fence none", "unfenced-writer"),
-    "franz-go": Case("go", ""),
     "streams": Case("java", "StreamsCount processing.guarantee=exactly_once_v2"),
     "streams-at-least-once": Case("java", "StreamsCount commit.interval.ms=1000 isolation.level=read_committed", "no-transaction"),
     "spring": Case("java", "SpringRelay"),
@@ -97,8 +96,8 @@ def launcher(language: str) -> list[str]:
     if language == "postgres":
         return [path, str(HERE / "../../tools/check/examples/postgres_sink.py")]
     if language == "java":
-        return ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m", "-cp", path]
-    return [path, str(HERE / "apps/relay.py")] if language == "python" else [path]
+        return ["java", "-Xmx256m", "-cp", path]
+    return [path, str(HERE / "apps/relay.py")]
 
 
 def holds(name: str, case: Case, options: list[str]) -> bool:
@@ -109,6 +108,9 @@ def holds(name: str, case: Case, options: list[str]) -> bool:
         report = json.loads(subprocess.run(command, stdout=subprocess.PIPE, env=os.environ | environment, check=False).stdout)
     failed = [it for it in report["trials"] if it["status"] == "violation"]
     outcome: str = failed[0]["cause"]["id"] if failed else report["verdict"]
+    # A trial that was selected by name must reach its fault.
+    missed = [it["name"] for it in report["trials"] if it["status"] == "not_reached" and f"--only={it['name']}" in options]
+    outcome += "".join(f", but {it} was not reached" for it in missed)
     is_expected = outcome in case.expected.split(" or ")
     print("ok  " if is_expected else "FAIL", f"{name}: {outcome} in {report['duration_ms'] // 1000} s")
     print(f"     {report['summary']}", *[f"({it['name']})" for it in failed[:1]], flush=True)

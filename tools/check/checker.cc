@@ -1,9 +1,9 @@
 #include "tools/check/checker.h"
 
 #include <fmt/format.h>
-#include <sys/resource.h>
 
 #include "protocol/base/text.h"
+#include "tools/check/job_limit.h"
 #include "tools/check/job_pool.h"
 #include "tools/check/judge/learning.h"
 #include "tools/check/judge/warnings.h"
@@ -15,28 +15,10 @@ namespace fencepost::check {
 namespace {
 
 constexpr std::size_t inconclusive_trials_max = 3;
+constexpr std::size_t archived_trials_min =
+    20;  // fewer do not repay the run that writes an archive
+constexpr int idle_samples_min = 2;
 constexpr Duration start_delay_max = milliseconds(100);  // per running trial
-
-// Raises the soft limit, and returns it.
-double raise_open_file_limit() {
-  rlimit limit{};
-  getrlimit(RLIMIT_NOFILE, &limit);
-  limit.rlim_cur = std::max(limit.rlim_cur, std::min<rlim_t>(limit.rlim_max, 16384));
-  setrlimit(RLIMIT_NOFILE, &limit);
-  return static_cast<double>(limit.rlim_cur);
-}
-
-// A trial may run two instances at once.
-std::size_t affordable_jobs(const Profile& profile) {
-  constexpr double cluster_cores = 0.01;
-  constexpr double files_per_trial = 80;
-  const double by_cpu = available_cores() / (profile.busy_cores + cluster_cores);
-  const double by_memory = static_cast<double>(available_memory_bytes()) /
-                           static_cast<double>(3 * profile.memory_bytes + (32 << 20));
-  const double by_files = raise_open_file_limit() / files_per_trial;
-  return static_cast<std::size_t>(
-      std::clamp(std::min({std::max(by_cpu, 2.0), by_memory, by_files}), 1.0, 64.0));
-}
 
 // Orders trials by how little it takes to cause them.
 auto size_of(const TrialResult& trial) {
@@ -74,16 +56,31 @@ class Checker {
  private:
   [[nodiscard]] Duration elapsed() const { return std::chrono::steady_clock::now() - started_at_; }
 
-  void wait_for_fewer_than(std::size_t jobs) {
+  void wait_briefly() {
+    pool_.wait();
+    const std::size_t total = result_.trials.size();
+    show_progress_(fmt::format("{:.0f} s: {}", to_seconds(elapsed()), stage_) +
+                   (total == 0 ? ""
+                               : fmt::format(", {} of {} done, {} running, {} failed",
+                                             total - result_.count(Status::not_run), total,
+                                             pool_.size(), result_.count(Status::violation))));
+  }
+
+  void wait_for_all() {
     do {
-      pool_.wait();
-      const std::size_t total = result_.trials.size();
-      show_progress_(fmt::format("{:.0f} s: {}", to_seconds(elapsed()), stage_) +
-                     (total == 0 ? ""
-                                 : fmt::format(", {} of {} done, {} running, {} failed",
-                                               total - result_.count(Status::not_run), total,
-                                               pool_.size(), result_.count(Status::violation))));
-    } while (pool_.size() >= jobs);
+      wait_briefly();
+    } while (pool_.size() > 0);
+  }
+
+  // Returns when another job may start.
+  void wait_for_room() {
+    for (int idle_samples = 0;;) {
+      wait_briefly();
+      if (pool_.size() < jobs_.always) return;
+      idle_samples =
+          pool_.size() < jobs_.when_idle && tools::has_idle_core() ? idle_samples + 1 : 0;
+      if (idle_samples >= idle_samples_min) return;
+    }
   }
 
   [[nodiscard]] bool may_need_burst() const {
@@ -109,9 +106,9 @@ class Checker {
           pool_.cancel_all();
         };
       });
-      wait_for_fewer_than(jobs_);
+      wait_for_room();
     }
-    wait_for_fewer_than(1);
+    wait_for_all();
     result_.profile = known_.profile = runs[0].run.profile;
     if (failed == nullptr) {
       set_expectations(runs);
@@ -120,7 +117,7 @@ class Checker {
     if (failed->run.profile.has_port_conflict && options_.jobs != 1 && !pool_.is_interrupted()) {
       result_.notes.emplace_back(
           "the program needs a fixed port, so it ran as with --jobs 1 --single-instance");
-      jobs_ = 1;
+      jobs_ = JobLimit::exactly(1);
       options_.jobs = 1;
       options_.is_single_instance = true;
       return learn_from_fault_free_runs();
@@ -218,7 +215,7 @@ class Checker {
     // Starved programs miss their own timeouts, which blurs the faults. So starts are spread out.
     const Duration latest = elapsed() + start_delay_max * std::ssize(running_);
     do {
-      wait_for_fewer_than(jobs_);
+      wait_for_room();
     } while (elapsed() < latest && is_machine_overloaded());
   }
 
@@ -231,16 +228,23 @@ class Checker {
     if (found->status == Status::not_run && !running_.contains(index))
       start_trial(index);
     else
-      wait_for_fewer_than(jobs_);
+      wait_for_room();
   }
 
   void run_plan() {
     stage_ = "trials";
-    const std::size_t affordable = affordable_jobs(known_.profile);
+    const JobLimit affordable = affordable_jobs(known_.profile);
     if (options_.jobs == 0) jobs_ = affordable;
+    if (known_.profile.runs_on_jvm && result_.trials.size() >= archived_trials_min) {
+      pool_.start([this](const std::stop_token& stop) {
+        runner_.archive_classes(stop);
+        return [] {};
+      });
+      wait_for_room();
+    }
     for (std::size_t index = 0; index < result_.trials.size() && !should_stop(); ++index)
       start_trial(index);
-    wait_for_fewer_than(1);
+    wait_for_all();
   }
 
   void run_combinations(const std::vector<Faults>& plan) {
@@ -251,13 +255,13 @@ class Checker {
       if (faults.empty()) break;
       try_once(faults);
     }
-    wait_for_fewer_than(1);
+    wait_for_all();
   }
 
   // Leaves out one fault at a time, for as long as the rest still fails.
   void shrink() {
     stage_ = "shrinking";
-    for (Faults smallest; !pool_.is_interrupted(); wait_for_fewer_than(1)) {
+    for (Faults smallest; !pool_.is_interrupted(); wait_for_all()) {
       std::ranges::stable_sort(result_.trials, {}, size_of);
       const TrialResult* failed = result_.first(Status::violation);
       if (failed == nullptr || failed->faults.size() < 2 || failed->faults == smallest) return;
@@ -287,6 +291,8 @@ class Checker {
     for (const TrialResult& it : result_.trials)
       seen.written_topics.insert(it.written_topics.begin(), it.written_topics.end());
     result_.warnings = warnings_about(seen, options_);
+    for (const TrialResult& it : result_.trials)
+      if (!it.warning.empty()) result_.warnings.push_back(it.warning);
     for (const TrialResult& it : result_.trials)
       if (it.status == Status::not_reached && !it.reason.empty())
         result_.warnings.push_back(
@@ -321,7 +327,7 @@ class Checker {
   Knowledge known_;
   CheckResult result_;
   std::string stage_ = "fault-free runs";
-  std::size_t jobs_ = options_.jobs > 0 ? static_cast<std::size_t>(options_.jobs) : 3;
+  JobLimit jobs_ = JobLimit::exactly(options_.jobs > 0 ? options_.jobs : 3);
   std::map<std::size_t, std::stop_source> running_;  // by index in result_.trials
   std::chrono::steady_clock::time_point started_at_ = std::chrono::steady_clock::now();
   JobPool pool_;

@@ -21,6 +21,7 @@ struct Profile {
   std::set<std::string> committed_topics;  // for which it has committed offsets
   bool changes_observed_state = false;
   bool has_port_conflict = false;
+  bool runs_on_jvm = false;
   bool commits_without_generation = false;
   bool has_repeated_work = false;  // it started again, fetched input again or had a write fail
   bool reads_uncommitted = false;

@@ -17,6 +17,7 @@ struct TrialResult {
   std::vector<std::string> restart_reasons = {};
   Faults injected = {};
   std::set<std::string> written_topics = {};
+  std::string warning = {};  // about an earlier attempt that does not count
   // For a violation, a hole or an inconclusive trial.
   Findings findings = {};
   Diagnosis diagnosis = {};

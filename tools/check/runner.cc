@@ -9,6 +9,7 @@
 #include "tools/check/judge/verifier.h"
 #include "tools/check/plan/plan.h"
 #include "tools/check/report/files.h"
+#include "tools/check/report/report.h"
 #include "tools/check/run/shell_command.h"
 
 namespace fencepost::check {
@@ -72,6 +73,19 @@ bool is_stalled_by_fault(const Run& run) {
                              [](const Fault& it) { return it.action != Action::cold; });
 }
 
+// A pause can make the client's requests time out. That is a fault which no trial has injected.
+// Real brokers have their own processes, whose pauses cannot be seen.
+bool is_disturbed(const Run& run, const Options& options) {
+  return run.pause >= std::chrono::seconds(2) && !options.kafka && !options.is_strict;
+}
+
+std::string disturbance_warning(const TrialResult& failed, Duration pause) {
+  return fmt::format(
+      "{} failed once ({}) while the machine paused the cluster for {:.0f} s, and passed when "
+      "repeated; the program or its client may mishandle timeouts, see {}",
+      failed.name, trial_summary(failed), to_seconds(pause), failed.folder.string());
+}
+
 // Some clients ask for read_committed and still deliver aborted records, so the output decides.
 // Aborted copies of --records cannot be told from duplicates, unless nothing else explains those.
 bool is_surplus_aborted(const RunSetup& setup, const Faults& faults, const Output& output,
@@ -92,7 +106,10 @@ bool is_surplus_aborted(const RunSetup& setup, const Faults& faults, const Outpu
 
 Runner::Runner(const Options& options, const Inputs& inputs) : options_(options), inputs_(inputs) {}
 
-Runner::~Runner() = default;
+Runner::~Runner() {
+  std::error_code ignored;
+  std::filesystem::remove(class_archive_file(), ignored);
+}
 
 Result<void> Runner::prepare() {
   if (!options_.kafka) return {};
@@ -104,7 +121,7 @@ Result<void> Runner::prepare() {
 
 SavedRun Runner::fault_free(const std::string& name, const Input& input,
                             const std::stop_token& stop) {
-  return run_and_save({name, {}}, input, nullptr, stop, [this](const RunSetup& setup) {
+  const auto script = [this](const RunSetup& setup) {
     Run run = run_fault_free(setup);
     if (run.problem || options_.verify_command.empty()) return run;
     if (Result<Findings> findings = verify(setup, run.output))
@@ -112,7 +129,24 @@ SavedRun Runner::fault_free(const std::string& name, const Input& input,
     else
       run.problem = findings.error();
     return run;
-  });
+  };
+  SavedRun saved = run_and_save({name, {}}, input, nullptr, stop, script);
+  if (!is_disturbed(saved.run, options_) || stop.stop_requested()) return saved;
+  return run_and_save({name, {}}, input, nullptr, stop, script);
+}
+
+void Runner::archive_classes(const std::stop_token& stop) {
+  const SavedRun saved =
+      run_and_save({"class-archive", {}}, inputs_.normal, nullptr, stop, [this](RunSetup setup) {
+        setup.deployment.class_archive = {class_archive_file(), true};
+        return run_fault_free(setup);
+      });
+  std::error_code ignored;
+  has_class_archive_ = !saved.run.problem && std::filesystem::exists(class_archive_file(), ignored);
+}
+
+std::filesystem::path Runner::class_archive_file() const {
+  return options_.logs / "classes.jsa";
 }
 
 TrialResult Runner::trial(const Faults& faults, const Knowledge& known,
@@ -130,11 +164,23 @@ TrialResult Runner::trial(const Faults& faults, const Knowledge& known,
   if (const std::string obstacle = obstacle_on_kafka(faults); kafka_ && !obstacle.empty())
     return {blank.name, faults, Status::skipped, obstacle};
   bool has_stalled = false;
+  std::optional<TrialResult> disturbed;  // a violation that awaits its repetition
+  Duration pause{};                      // of that attempt
   for (int attempt = 1;; ++attempt) {
     const SavedRun saved = run_and_save(blank, is_burst ? inputs_.burst : inputs_.normal,
                                         &known.profile, stop, script);
     if (stop.stop_requested()) return blank;
     TrialResult result = conclude(saved, known.profile);
+    if (disturbed) {
+      if (result.status == Status::passed) result.warning = disturbance_warning(*disturbed, pause);
+      const bool is_decided = result.status == Status::passed || result.status == Status::violation;
+      return is_decided ? result : *disturbed;
+    }
+    if (result.status == Status::violation && is_disturbed(saved.run, options_)) {
+      pause = saved.run.pause;
+      disturbed = std::move(result);
+      continue;
+    }
     if (const std::optional<Harm> stall = saved.run.stall;
         stall && is_stalled_by_fault(saved.run)) {
       // To stop at such input harms no record.
@@ -197,6 +243,7 @@ SavedRun Runner::run_and_save(TrialResult result, const Input& input, const Prof
   const int id = (getpid() % 20'000 + 1) * 100'000 + 2 * number;
   const int second_id = known != nullptr && known->joins_group() ? id + 1 : id;
   RunSetup setup{options_, watchdog_, input, known, {result.folder, {id, second_id}}, stop};
+  if (has_class_archive_) setup.deployment.class_archive.file = class_archive_file();
   const auto start = std::chrono::steady_clock::now();
   Run run;
   try {

@@ -35,17 +35,21 @@ class Runner {
   // Call it before the first run. Errors: as KafkaPool::make().
   Result<void> prepare();
 
-  // Only --verify can find fault with it.
+  // Only --verify can find fault with it. It is repeated once if the machine paused its cluster.
   SavedRun fault_free(const std::string& name, const Input& input, const std::stop_token& stop);
   // Repeats the trial once if it is inconclusive or misses its fault. A hang or crash loop that
-  // follows an injected fault both times is a violation.
+  // follows an injected fault both times is a violation. So is wrong output, unless the machine
+  // paused the cluster and the repetition passes.
   TrialResult trial(const Faults& faults, const Knowledge& known, const std::stop_token& stop);
+  // Lets the program's JVM write a class archive for the later runs. A failure only costs time.
+  void archive_classes(const std::stop_token& stop);
   [[nodiscard]] TrialResult conclude(const SavedRun& saved, const Profile& fault_free) const;
 
  private:
   SavedRun run_and_save(TrialResult result, const Input& input, const Profile* known,
                         const std::stop_token& stop,
                         const std::function<Run(const RunSetup&)>& script);
+  [[nodiscard]] std::filesystem::path class_archive_file() const;
   [[nodiscard]] std::string replay_command(const Faults& faults, bool adds_kafka) const;
 
   const Options& options_;
@@ -53,6 +57,7 @@ class Runner {
   Watchdog watchdog_;
   std::unique_ptr<KafkaPool> kafka_;  // null without --kafka
   std::atomic<int> run_count_ = 0;
+  std::atomic<bool> has_class_archive_ = false;
 };
 
 }  // namespace fencepost::check

@@ -131,7 +131,9 @@ void add_check_setup(CLI::App& app, check::Arguments& it) {
   app.add_option("--teardown", it.options.teardown_command, "Shell command to run after each run");
   app.add_option("--observe", it.options.observe_command,
                  "Shell command that prints the state outside Kafka, one line per row");
-  app.add_flag("--strict", it.options.is_strict, "Fail the program for Kafka's own holes too");
+  app.add_flag(
+      "--strict", it.options.is_strict,
+      "Also fail for a hole in Kafka, and for wrong output while the machine paused the cluster");
   app.add_option("--timeout", it.timeout, "Time without progress that counts as a hang")
       ->capture_default_str();
   app.add_option("--settle", it.settle, "Time without output after which the output is complete")

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <optional>
 
 #include "protocol/base/text.h"
 
@@ -19,6 +20,12 @@ std::vector<Number> leading_numbers(const std::string& path) {
   std::ifstream file(path);
   for (Number number = 0; file >> number;) numbers.push_back(number);
   return numbers;
+}
+
+// On the whole machine, with the caller.
+std::optional<double> runnable_threads() {
+  const auto load = leading_numbers<double>("/proc/loadavg");  // three averages come first
+  return load.size() > 3 ? std::optional(load[3]) : std::nullopt;
 }
 
 }  // namespace
@@ -53,9 +60,12 @@ double available_cores() {
 }
 
 bool is_machine_overloaded() {
-  const auto load =
-      leading_numbers<double>("/proc/loadavg");  // three averages, then the current count
-  return load.size() > 3 && load[3] > 4 * static_cast<double>(sysconf(_SC_NPROCESSORS_ONLN));
+  return runnable_threads() > 4 * static_cast<double>(sysconf(_SC_NPROCESSORS_ONLN));
+}
+
+bool has_idle_core() {
+  const std::optional<double> runnable = runnable_threads();
+  return runnable && *runnable <= available_cores();
 }
 
 std::int64_t available_memory_bytes() {

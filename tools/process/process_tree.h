@@ -27,5 +27,7 @@ double available_cores();
 std::int64_t available_memory_bytes();
 // Whether several threads per core want to run right now.
 bool is_machine_overloaded();
+// Whether a core would be idle right now without the calling thread.
+bool has_idle_core();
 
 }  // namespace fencepost::tools

@@ -70,10 +70,11 @@ def java(folder, version):
     if not (folder / "libs").exists():
         (folder / "pom.xml").write_text(POM.format(version))
         download(folder, "mvn", "-q", "-B", "dependency:copy-dependencies", "-DoutputDirectory=libs")
-    built = folder / "Relay.class"
+    built = folder / "relay.jar"  # a JVM archives only the classes of jars
     if not built.exists() or built.stat().st_mtime < (HERE / "Relay.java").stat().st_mtime:
-        subprocess.run(["javac", "-cp", "libs/*", "-d", ".", HERE / "Relay.java"], cwd=folder, check=True)
-    return ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m", "-cp", f"{folder}:{folder}/libs/*", "Relay"]
+        subprocess.run(["javac", "-cp", "libs/*", "-d", "classes", HERE / "Relay.java"], cwd=folder, check=True)
+        subprocess.run(["jar", "cf", built, "-C", "classes", "."], cwd=folder, check=True)
+    return ["java", "-Xmx256m", "-cp", f"{built}:{folder}/libs/*", "Relay"]
 
 
 def relay_command(client, version):
@@ -84,7 +85,7 @@ def relay_command(client, version):
     installers = {
         "java": lambda: java(folder, version),
         "librdkafka": lambda: python(folder, "confluent-kafka", version, "librdkafka_relay.py", interpreter),
-        "franz-go": lambda: go(folder, "github.com/twmb/franz-go", version, ["../apps/go/relay.go"]),
+        "franz-go": lambda: go(folder, "github.com/twmb/franz-go", version, ["franz.go"]),
         "sarama": lambda: go(folder, "github.com/IBM/sarama", version, ["sarama.go", offsets]),
         "aiokafka": lambda: python(folder, "aiokafka", version, "aiokafka_relay.py"),
         "kafka-python": lambda: python(folder, "kafka-python", version, "kafka_python_relay.py"),

@@ -16,7 +16,8 @@ consumer = KafkaConsumer(
     isolation_level="read_committed",
 )
 while True:
-    batches = consumer.poll(timeout_ms=500)
+    # 3.0.13 never applies its assignment if a poll times out during a rejoin.
+    batches = consumer.poll(timeout_ms=30000)
     if not batches:
         continue
     # Releases before 3.0 take only the group's name.

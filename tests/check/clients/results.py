@@ -17,6 +17,7 @@ from install import Unavailable, relay_command
 HERE = Path(__file__).resolve().parent
 OLD = "--as-version 3.9"  # Kafka 4 has dropped request versions that old clients need
 REFUSED = "error=TOPIC_AUTHORIZATION_FAILED:before:Produce"
+FAILED_COMMIT = "error=UNKNOWN_SERVER_ERROR:before:EndTxn"
 
 
 class Row(NamedTuple):
@@ -34,9 +35,9 @@ def fixed_bug(client, broken, fixed, trial, harm, options=""):
 
 
 ROWS = {
-    "java": [Row("java", "4.4.0", "", options="--quick")],
+    "java": [Row("java", "4.4.0", "")],
     "librdkafka": [
-        Row("librdkafka", "2.16.2", "move-coordinator:before:OffsetFetch stop-broker:before:EndTxn"),
+        Row("librdkafka", "2.16.2", ""),
         Row("librdkafka", "2.16.2", "stop-broker:before:TxnOffsetCommit stop-broker:before:EndTxn", arguments="--deadline"),
     ],
     "franz-go": [Row("franz-go", "1.22.4", "")],
@@ -47,24 +48,26 @@ ROWS = {
         Row("aiokafka", "0.15.0", "compacted-input", "crash_loop"),
         Row("aiokafka", "0.15.0", f"{REFUSED} freeze:before:Produce", arguments="--await-sends --one-id"),
     ],
-    # Both trials race with the client's heartbeat thread, so either may show the defect.
-    "kafka-python": [Row("kafka-python", "3.0.13", "freeze:after:Fetch cold+freeze:after:Fetch", "duplicated")],
+    "kafka-python": [Row("kafka-python", "3.0.13", "freeze", "duplicated", is_confirmed=True)],
     "kafkajs": [
         Row("kafkajs", "2.2.4", "cold+freeze:after:Fetch", "duplicated", is_confirmed=True),
-        Row("kafkajs", "2.2.4", "interleaved-input", "aborted"),
+        Row("kafkajs", "2.2.4", "interleaved-input", "aborted", is_confirmed=True),
         Row("kafkajs", "2.2.4", "compacted-input", "hang"),
     ],
     "platformatic": [
-        Row("platformatic", "2.15.0", "restart", "crash_loop"),
+        Row("platformatic", "2.15.0", "restart", "crash_loop", is_confirmed=True),
         Row("platformatic", "2.15.0", "restart kill:after:EndTxn", arguments="--new-id"),
     ],
     "bug-aiokafka-1134": fixed_bug("aiokafka", "0.12.0", "0.13.0", "stop-broker:before:EndTxn", "hang"),
     "bug-aiokafka-1115": fixed_bug("aiokafka", "0.12.0", "0.13.0", "error=KAFKA_STORAGE_ERROR:before:Produce", "lost"),
     "bug-franz-go-1348": fixed_bug("franz-go", "1.21.3", "1.21.4", "unsorted-aborts", "aborted"),
-    "bug-franz-go-end": fixed_bug("franz-go", "1.21.4", "1.22.4", "error=UNKNOWN_SERVER_ERROR:before:EndTxn", "duplicated"),
+    "bug-franz-go-1348-commit": fixed_bug("franz-go", "1.21.3", "1.21.4", f"{FAILED_COMMIT}+{REFUSED}", "lost"),
+    "bug-franz-go-end": fixed_bug("franz-go", "1.21.4", "1.22.4", FAILED_COMMIT, "duplicated"),
     "bug-librdkafka-3020": fixed_bug("librdkafka", "1.5.0", "1.6.0", "interleaved-input", "aborted", OLD),
     "bug-librdkafka-kip-447": fixed_bug("librdkafka", "1.5.0", "1.6.0", "freeze:before:Produce", "duplicated", OLD),
     "bug-kafka-python-kip-447": fixed_bug("kafka-python", "2.3.3", "3.0.13", "freeze:before:Produce", "duplicated"),
+    "bug-platformatic-391": fixed_bug("platformatic", "2.11.0", "2.12.0", "interleaved-input", "crash_loop"),
+    "bug-sarama-3221": fixed_bug("sarama", "1.45.2", "1.46.0", "compacted-input", "hang"),
     "bug-sarama-3593": fixed_bug("sarama", "1.46.0", "1.62.0", "freeze:before:Produce", "duplicated"),
 }
 

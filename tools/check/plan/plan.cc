@@ -8,6 +8,10 @@ using protocol::ApiKey;
 
 namespace {
 
+// A client that takes the error for a commit loses that transaction with the next abort.
+constexpr const char* abort_after_failed_commit =
+    "error=UNKNOWN_SERVER_ERROR:before:EndTxn+error=TOPIC_AUTHORIZATION_FAILED:before:Produce";
+
 bool changes_group(Action action) {
   return action == Action::join || action == Action::leave || action == Action::expire_session;
 }
@@ -47,7 +51,6 @@ class Planner {
              {"kill:after", "freeze:before", "error=TOPIC_AUTHORIZATION_FAILED:before"})
           add_named(fault + (":Produce/" + topic));
     for (const char* name : {"kill",
-                             "freeze",
                              "open-input-commit",
                              "interleaved-input",
                              "gzip-input",
@@ -77,12 +80,15 @@ class Planner {
                              "cold+freeze:before:EndTxn",
                              "cold+expire-session:after:Produce",
                              "kill:after:Produce+kill:after:EndTxn",
+                             abort_after_failed_commit,
                              "late-duplicate:before:EndTxn",
                              "late-duplicate:before:EndTxn+kill"})
       add_named(name);
     // The longest trials start early, so that the check does not end by waiting for them.
-    std::stable_partition(trials_.begin() + quick_count, trials_.end(),
-                          [](const Faults& it) { return has_action(it, Action::timeout); });
+    std::stable_partition(trials_.begin() + quick_count, trials_.end(), [](const Faults& it) {
+      return has_action(it, Action::timeout) || has_action(it, Action::stop_broker) ||
+             has_action(it, Action::restart_broker);
+    });
     return std::move(trials_);
   }
 
@@ -112,6 +118,7 @@ class Planner {
              "stop-broker:before:EndTxn",
              "join:after:AddPartitionsToTxn",
              "join:after:Produce",
+             "freeze",
              "freeze:before:Produce",
              "freeze:before:TxnOffsetCommit",
              "freeze:before:EndTxn",

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <string>
 
+#include "tools/check/run/java_options.h"
 #include "tools/process/child_process.h"
 
 namespace fencepost::check {
@@ -13,6 +14,7 @@ struct Deployment {
   std::filesystem::path folder;  // for logs and scratch directories
   // {instance} of A and B. They are equal if B replaces A rather than sharing its work.
   std::array<int, 2> instance_ids{};
+  ClassArchive class_archive = {};
 
   [[nodiscard]] std::filesystem::path shared_folder() const { return folder / "shared"; }
   // Lower-case letters, digits and underscores, so that it can name a database without quotes.

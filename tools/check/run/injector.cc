@@ -71,8 +71,10 @@ class Injector {
     if (entry == held_ || (is_stalling_ && is_at_point(*entry, phase))) return true;
     if (holds_fetches_ && entry->slot == Slot::a) {
       if (entry->is(ApiKey::fetch)) return true;
-      knows_eviction_ |=
-          phase == Phase::after && is_heartbeat(entry->request.api_key) && !entry->succeeded();
+      if (phase == Phase::after && is_heartbeat(entry->request.api_key) && !entry->succeeded()) {
+        has_failed_heartbeat_ = true;
+        return holds_eviction_;
+      }
     }
     if (phase != Phase::before) return false;
     if (entry->slot == Slot::b) {
@@ -296,12 +298,12 @@ class Injector {
       has_successor |= has_started(Slot::b);
       return (has_successor && bed_.is_settled()) || may_wait_for_lock(has_successor);
     });
+    // On a real cluster, nothing counts as settled between a note and the next refresh.
+    const bool is_taken_over = has_successor && bed_.is_settled();
     bed_.note(EntryKind::fault, supervisor_.process(Slot::a),
-              has_successor && bed_.is_settled() ? "thaws, now that a successor has taken over"
-                                                 : "thaws");
-    const bool is_complete = (has_successor && bed_.is_settled()) || has_outside_state();
+              is_taken_over ? "thaws, now that a successor has taken over" : "thaws");
     thaw();
-    return is_complete;
+    return is_taken_over || has_outside_state();
   }
 
   bool has_started(Slot slot) {
@@ -324,15 +326,20 @@ class Injector {
 
   // A zombie that keeps consuming would catch up with its successor and overwrite its own stale
   // value, which hides the bug. So its Fetch requests are held until a heartbeat fails.
+  // If it was frozen while idle, its records follow that failure closely, so that they can arrive
+  // in a poll that began before it.
   void thaw() {
     const Testbed::Condition is_done = has_rejoined();
     const Duration limit = bed_.setup().known->joins_group() ? rebalance_wait : 1s + bed_.latency();
-    holds_fetches_ = fault_.point && point_.api == ApiKey::produce && point_.phase == Phase::before;
+    holds_eviction_ = !fault_.point && bed_.setup().known->joins_group();
+    holds_fetches_ = holds_eviction_ || (fault_.point && point_.api == ApiKey::produce &&
+                                         point_.phase == Phase::before);
     held_.reset();
     supervisor_.set_frozen(Slot::a, false);
     if (holds_fetches_) {
-      bed_.wait_at_most(limit, [&] { return knows_eviction_ || is_done(); });
-      bed_.wait_at_most(300ms, is_done);
+      bed_.wait_at_most(limit, [&] { return has_failed_heartbeat_ || is_done(); });
+      bed_.wait_at_most(holds_eviction_ ? 100ms : 300ms, is_done);
+      if (std::exchange(holds_eviction_, false)) bed_.gateway().step(0s);
       holds_fetches_ = false;
     }
     bed_.wait_at_most(limit, is_done);
@@ -396,7 +403,8 @@ class Injector {
   bool has_join_waiting_ = false;
   bool holds_heartbeat_ = false;
   bool holds_fetches_ = false;
-  bool knows_eviction_ = false;
+  bool holds_eviction_ = false;  // the response of a failed heartbeat
+  bool has_failed_heartbeat_ = false;
   std::optional<Instant> heartbeat_release_;
 };
 

@@ -16,6 +16,7 @@ constexpr Duration shutdown_grace = 10s;
 constexpr Duration restart_backoff = 200ms;  // per exit in a row
 constexpr Duration rerun_interval = 500ms;   // after an exit with 0
 constexpr Duration usage_interval = 1s;
+constexpr Duration step_max = 200ms;
 constexpr double clock_rate_min = 0.05;
 
 void substitute(std::string& text, std::string_view placeholder, const std::string& value) {
@@ -109,6 +110,11 @@ std::vector<std::string> Supervisor::log_lines() const {
                                                                             : excerpt.lines;
 }
 
+bool Supervisor::has_started_jvm() const {
+  std::ifstream log(deployment_.folder / "A1.log");
+  return is_log_of_jvm(log);
+}
+
 std::filesystem::path Supervisor::scratch_folder(Slot slot) const {
   return deployment_.folder / fmt::format("{}.tmp", letter_of(slot));
 }
@@ -124,14 +130,12 @@ Result<void> Supervisor::launch(Slot slot) {
   std::filesystem::create_directories(scratch);
   const std::string id =
       std::to_string(deployment_.instance_ids.at(static_cast<std::size_t>(slot)));
-  // The JVM ignores TMPDIR, and Kafka Streams keeps its state under java.io.tmpdir by default.
-  const char* java_options = std::getenv("JAVA_TOOL_OPTIONS");
   Launch launch{options_.command,
                 {{"BOOTSTRAP_SERVERS", gateway_.bootstrap(slot)},
                  {"FENCEPOST_INSTANCE", id},
                  {"TMPDIR", scratch},
-                 {"JAVA_TOOL_OPTIONS", fmt::format("-Djava.io.tmpdir=\"{}\" {}", scratch,
-                                                   java_options == nullptr ? "" : java_options)}},
+                 {"JAVA_TOOL_OPTIONS", java_tool_options(scratch, deployment_.class_archive,
+                                                         std::getenv("JAVA_TOOL_OPTIONS"))}},
                 log_file(slot)};
   for (std::string& argument : launch.command) {
     substitute(argument, "{bootstrap}", gateway_.bootstrap(slot));
@@ -178,9 +182,9 @@ void Supervisor::notice_exit(Slot slot) {
 void Supervisor::advance_clock() {
   const Instant real_now = gateway_.now();
   // A long gap means that the check itself was not running, and served no requests.
-  const Duration passed =
-      std::min<Duration>(real_now - std::exchange(updated_at_, real_now), 200ms);
-  now_ += std::chrono::duration_cast<Duration>(passed * clock_rate_);
+  const Duration gap = real_now - std::exchange(updated_at_, real_now);
+  if (gap > step_max) paused_for_ += gap;
+  now_ += std::chrono::duration_cast<Duration>(std::min(gap, step_max) * clock_rate_);
   if (real_now - sampled_at_ < usage_interval) return;
   Duration waiting{};
   Duration running{};

@@ -34,6 +34,8 @@ class Supervisor {
   Result<void> update();
 
   [[nodiscard]] Duration now() const { return now_; }
+  // The real time in which the check itself was not running, and served no requests.
+  [[nodiscard]] Duration paused_for() const { return paused_for_; }
   // The name of the slot's process; empty if it has none.
   [[nodiscard]] const std::string& process(Slot slot) const { return at(slot).name; }
   [[nodiscard]] bool is_wanted(Slot slot) const { return at(slot).is_wanted; }
@@ -55,6 +57,7 @@ class Supervisor {
   [[nodiscard]] const std::string& last_exit() const { return last_exit_; }
   // From the log of A's process, or else of the latest such exit.
   [[nodiscard]] std::vector<std::string> log_lines() const;
+  [[nodiscard]] bool has_started_jvm() const;
   [[nodiscard]] const Usage& usage() const { return usage_; }
 
  private:
@@ -92,6 +95,7 @@ class Supervisor {
   Usage usage_;  // total times, and the peak of memory
 
   Duration now_{};
+  Duration paused_for_{};
   double clock_rate_ = 1;
   Instant updated_at_;
   Instant sampled_at_;

@@ -59,6 +59,8 @@ Run shut_down(Testbed& bed, const std::optional<Error>& problem, Run run = {}) {
   run.output = bed.ledger().output();
   run.history = bed.history();
   run.profile = bed.profile();
+  run.profile.runs_on_jvm = bed.supervisor().has_started_jvm();
+  run.pause = bed.supervisor().paused_for();
   run.restart_reasons = bed.restart_reasons();
   run.problem = bed.failure() ? bed.failure() : problem;
   if (!observed) {
@@ -112,6 +114,7 @@ class Conclusion {
     if (!problem || bed_.failure()) run.stall.reset();
     run = shut_down(bed_, problem, std::move(run));
     if (bed_.setup().stop.stop_requested() || !run.is_observed) return run;
+    run.pause = pause_.value_or(run.pause);
     if (is_state_hidden()) judged_count_.reset();
     run.findings = findings();
     if (!is_final || bed_.failure()) std::erase_if(run.findings, std::not_fn(is_irreparable));
@@ -133,6 +136,7 @@ class Conclusion {
     const auto seconds = static_cast<std::size_t>(bed_.supervisor().now() / 1s);
     const std::size_t count = bed_.ledger().revision() + (is_state_hidden() ? seconds : 0);
     if (std::exchange(judged_count_, count) == count) return findings_;
+    if (!pause_) pause_ = bed_.supervisor().paused_for();
     Result<Findings> judged = judge_(bed_.ledger().output(), bed_.profile());
     if (!judged) judge_error_ = judged.error();
     return findings_ = judged ? std::move(*judged) : Findings();
@@ -163,6 +167,7 @@ class Conclusion {
   Findings findings_;
   std::optional<std::size_t> judged_count_;
   std::optional<Error> judge_error_;
+  std::optional<Duration> pause_;  // until the first judgement, because --verify pauses the run too
 };
 
 }  // namespace

@@ -18,6 +18,7 @@ struct Run {
   std::optional<Harm> stall;           // hang or crash_loop, if that is the problem
   std::vector<std::string> log_lines;  // of the program, from the time of the problem
   SharedEntry last_refused;            // likewise; null if there is none since the first fault
+  Duration pause{};                    // for how long the machine kept the cluster from responding
   // Why the run proves nothing, unless it has findings. Kind invalid_argument: a usage error.
   std::optional<Error> problem;
 };

@@ -1,0 +1,23 @@
+// How many runs of a program this machine can afford at once.
+#pragma once
+
+#include <cstddef>
+
+#include "tools/check/profile.h"
+
+namespace fencepost::check {
+
+struct JobLimit {
+  std::size_t always = 1;
+  // Many trials wait longer than a fault-free run does, so more may start while a core is idle.
+  std::size_t when_idle = 1;
+
+  static JobLimit exactly(int jobs) {
+    return {static_cast<std::size_t>(jobs), static_cast<std::size_t>(jobs)};
+  }
+};
+
+// By the CPU time and memory of a fault-free run. Also raises the limit of open files.
+JobLimit affordable_jobs(const Profile& profile);
+
+}  // namespace fencepost::check
