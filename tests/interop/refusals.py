@@ -28,6 +28,7 @@ from cluster_process import ClusterProcess
 
 TIMEOUT = 2  # seconds, of one request
 PATIENCE = 15  # for a command as a whole, on a machine that does other things too
+MISSING_TOPIC_RETRIES = 30  # seconds for which a commit is retried, whatever the request timeout
 SNAPSHOT = "count=0 sum=0 last_offset=-1 leader_epoch=-1"  # of a worker, before any event
 AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
 
@@ -264,9 +265,9 @@ class Guarded:
         assert "taken over" in line, line
         return worker
 
-    def ends(self, worker, words, may_leave=True):
+    def ends(self, worker, words, may_leave=True, delay=0):
         """By itself, and leaves the group where it still may."""
-        stdout, stderr = worker.communicate(timeout=2 * PATIENCE)
+        stdout, stderr = worker.communicate(timeout=delay + 2 * PATIENCE)
         check_end(worker.args[1:], 1, words, worker.returncode, stdout, stderr)
         if not may_leave:
             return
@@ -341,7 +342,9 @@ def topic_deleted(guarded):
         worker = guarded.start_worker(
             user, f"{WORKER} --protocol {protocol}".replace("INPUT", topic))
         guarded.admin.delete_topic(topic)
-        guarded.ends(worker, f"{topic}.* \\(there is no such topic or partition\\)")
+        # A commit may be under way, or follow the revocation of the topic's partitions.
+        guarded.ends(worker, f"{topic}.* \\(there is no such topic or partition\\)",
+                     delay=MISSING_TOPIC_RETRIES)
 
     at_once(check, ["eager", "consumer"])
 
