@@ -143,9 +143,9 @@ asio::awaitable<void> AsyncProcessor::stop_tasks(Partitions partitions, bool is_
     if (may_return) kept_[input] = tasks_.at(input)->state();
     limits_.insert_or_assign(input, tasks_.at(input)->state()->limits);
     tasks_.erase(input);
+    services_->topics.note_revocation();
   }
   joins_at_revocation_ = membership_.joins();
-  services_->topics.doubt_input();
   changed_.set();
 }
 

@@ -162,7 +162,7 @@ client::Task<void> TopicWatch::check_input_exists() {
   std::vector<std::string> topics(1, input_);
   const Result<protocol::MetadataResponse> metadata =
       co_await cluster_.refresh_metadata(std::move(topics));
-  has_seen_input_ |= input_partitions_ > 0 || cluster_.partition_count(input_) > 0;
+  has_seen_input_ |= cluster_.partition_count(input_) > 0;
   const protocol::ErrorCode code =
       metadata ? client::first_error(*metadata) : protocol::ErrorCode::none;
   if (!has_seen_input_ || !client::is_missing(code)) {
@@ -177,7 +177,8 @@ client::Task<void> TopicWatch::check_input_exists() {
   co_return client::error_of("Metadata of " + input_, code);
 }
 
-void TopicWatch::doubt_input() {
+void TopicWatch::note_revocation() {
+  has_seen_input_ = true;
   input_check_at_ = {};
   input_missing_since_.reset();
 }

@@ -37,8 +37,8 @@ class TopicWatch {
   // every `interval`, and at every call while the input is missing. Error: refused, if the input
   // existed and has been missing for the request timeout.
   client::Task<void> check_input_exists();
-  // Makes the next check_input_exists() send its request.
-  void doubt_input();
+  // An input partition was taken away. So the topic has existed, and may just have been deleted.
+  void note_revocation();
 
   // The partition count of an output topic, at most `interval` old while brokers respond. It is
   // looked up at once if it is below `needed`, which is at least 1. Errors: refused for a missing

@@ -519,6 +519,28 @@ TEST_CASE("Workers that are left without partitions by a deleted input end too",
   world.check_nothing_is_left();
 }
 
+TEST_CASE("A worker ends if its input is deleted before its first lookup", "[fencing][example]") {
+  ServiceWorld world;
+  world.hold("one-data");
+  Process one(world, "one", GroupProtocol::consumer);
+  world.wait(2);
+  world.delete_topic("in");
+  world.wait(2);
+  world.let_go("one-data");
+  world.wait(10);
+  REQUIRE(one.running->has_value());
+  CHECK((*one.running)->error().text.find("there is no such topic") != std::string::npos);
+}
+
+TEST_CASE("A worker waits for an input topic that it has never seen", "[fencing][example]") {
+  ServiceWorld world;
+  world.delete_topic("in");
+  Process one(world, "one", GroupProtocol::consumer);
+  world.wait(90);
+  CHECK_FALSE(one.running->has_value());
+  one.stop();
+}
+
 TEST_CASE("A worker goes on after whatever passes", "[fencing][example]") {
   const GroupProtocol protocol = GENERATE(GroupProtocol::eager, GroupProtocol::consumer);
   ServiceWorld world;
