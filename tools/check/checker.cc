@@ -15,8 +15,8 @@ namespace fencepost::check {
 namespace {
 
 constexpr std::size_t inconclusive_trials_max = 3;
-constexpr std::size_t archived_trials_min =
-    20;  // fewer do not repay the run that writes an archive
+// Fewer trials do not repay the run that writes a class archive.
+constexpr std::size_t archived_trials_min = 20;
 constexpr int idle_samples_min = 2;
 constexpr Duration start_delay_max = milliseconds(100);  // per running trial
 
