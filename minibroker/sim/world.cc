@@ -126,10 +126,9 @@ const PartitionLog* World::leader_log(const TopicPartition& partition) const {
 
 SharedBytes World::replicated_batches(const TopicPartition& partition, std::int64_t offset) const {
   for (const auto& [id, node] : nodes_) {
-    const auto& hosted = node.broker.replicas().all();
-    const auto replica = hosted.find(partition);
-    if (replica == hosted.end() || replica->second.leader_id != id) continue;
-    const PartitionLog& log = replica->second.log;
+    const Replica* replica = node.broker.replicas().find(partition);
+    if (replica == nullptr || replica->leader_id != id) continue;
+    const PartitionLog& log = replica->log;
     if (offset >= log.high_watermark()) continue;
     const std::size_t first = log.batches().find(offset);
     const std::size_t end = log.batches().find(log.high_watermark());

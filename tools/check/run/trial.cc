@@ -59,7 +59,6 @@ Run shut_down(Testbed& bed, const std::optional<Error>& problem, Run run = {}) {
   run.output = bed.ledger().output();
   run.history = bed.history();
   run.profile = bed.profile();
-  run.profile.runs_on_jvm = bed.supervisor().has_started_jvm();
   run.pause = bed.supervisor().paused_for();
   run.restart_reasons = bed.restart_reasons();
   run.problem = bed.failure() ? bed.failure() : problem;
@@ -197,7 +196,9 @@ Run run_fault_free(const RunSetup& setup) {
                                : 3 * settle + 2 * bed.latency();
     return bed.quiet_for() >= quiet && bed.is_settled();
   });
-  return shut_down(bed, is_done ? std::nullopt : std::optional(stall_reason(bed)));
+  Run run = shut_down(bed, is_done ? std::nullopt : std::optional(stall_reason(bed)));
+  run.profile.runs_on_jvm = bed.supervisor().has_started_jvm();
+  return run;
 }
 
 Run run_trial(const RunSetup& setup, const Faults& faults, const Judge& judge) {
