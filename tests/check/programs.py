@@ -93,6 +93,13 @@ def case_shared_id():
     assert "through the transactional.id quirks" in report["warnings"][0], report
 
 
+def case_id_per_partition():
+    worker = [FENCEPOST, "worker", "--bootstrap={bootstrap}", "--group=g", "--input=in", "--snapshots=out"]
+    trials = ["join:after:Produce", "freeze:before:Produce"]
+    report = report_of(" ".join(f"--only {it}" for it in trials), [*worker, "--session-timeout=6s"], 0)
+    assert statuses(report) == dict.fromkeys(trials, "passed") and not report["warnings"], report
+
+
 def case_checkpoint():
     report = design("checkpoint", "--only expire-transaction:before:EndTxn", 1)
     trial = report["trials"][0]

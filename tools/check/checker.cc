@@ -269,7 +269,9 @@ class Checker {
     Profile seen = known_.profile;
     for (const TrialResult& it : result_.trials) {
       seen.written_topics.insert(it.written_topics.begin(), it.written_topics.end());
-      seen.contested_ids.insert(it.contested_ids.begin(), it.contested_ids.end());
+      // A zombie can take back an id that has rightly moved with its partition.
+      if (!has_action(it.faults, Action::freeze) && !has_action(it.faults, Action::expire_session))
+        seen.contested_ids.insert(it.contested_ids.begin(), it.contested_ids.end());
     }
     result_.warnings = warnings_about(seen, options_);
     for (const TrialResult& it : result_.trials)
