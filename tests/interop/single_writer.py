@@ -148,19 +148,21 @@ def torture(tools):
 
 
 def torture_without_the_fence(tools):
-    """Seen within the time that is allowed, usually in a few seconds; several seeds at once."""
+    """Only a worker that returns after a takeover corrupts, and overlapping faults can keep the group
+    rebalancing instead. So these seeds pause two workers in turn, each well beyond its session."""
     seconds = os.environ["FENCE_NONE"]
     broken = []
 
     def of(seed):
         result = subprocess.run(tools.arguments(
             "torture", "--fence", "none", "--duration", f"{seconds}s", "--seed", str(seed),
-            "--logs", str(tools.folder / f"none-{seed}")), capture_output=True, text=True,
-            timeout=300)
+            "--workers", "2", "--logs", str(tools.folder / f"none-{seed}")), capture_output=True,
+            text=True, timeout=300)
         assert result.returncode in (0, 1), result
+        assert re.search(r"paused for \d{5} ms", result.stdout), ("choose another seed", result)
         broken.extend(re.findall("^BROKEN  .*", result.stdout, re.M))
 
-    at_once([lambda it=it: of(it) for it in (1, 2)])
+    at_once([lambda it=it: of(it) for it in (44532, 48882)])
     assert broken, "nothing broke"
     print("    ", broken[0], flush=True)
 

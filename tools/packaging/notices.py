@@ -4,7 +4,7 @@ import re
 import shutil
 from pathlib import Path
 
-from project import MODULES, output_of
+from project import DEBIAN_LIBRARIES, output_of
 
 COMMON_LICENSES = Path("/usr/share/common-licenses")
 INTRODUCTION = """\
@@ -32,8 +32,7 @@ def debian_notices(packages: list[str]) -> dict[str, str]:
 
 def system_library_notices(bundled: list[Path]) -> dict[str, str]:
     """Covers the bundled libraries, and the headers that are compiled into the program."""
-    headers = ["libasio-dev", "robin-map-dev"]
-    return debian_notices([*headers, *MODULES.values(), *map(owning_package, bundled)])
+    return debian_notices([*DEBIAN_LIBRARIES, *map(owning_package, bundled)])
 
 
 def write_notices(prefix: Path, library_notices: dict[str, str]) -> None:

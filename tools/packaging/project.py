@@ -30,6 +30,9 @@ MODULES = {
     "yaml-cpp": "libyaml-cpp-dev",
     "zlib": "zlib1g-dev",
 }
+# The same for the libraries that are found by a header.
+HEADERS = {"asio/version.hpp": "libasio-dev", "tsl/robin_set.h": "robin-map-dev"}
+DEBIAN_LIBRARIES = [*HEADERS.values(), *MODULES.values()]
 
 
 def output_of(*command: str | Path, cwd: Path | None = None) -> str:
@@ -55,8 +58,7 @@ def require_build_packages() -> None:
     missing = [package for name, package in programs.items() if not shutil.which(name)]
     missing += [package for name, package in MODULES.items() if not succeeds("pkg-config", name)]
     flags = shlex.split(os.environ.get("CPPFLAGS", "") + " " + os.environ.get("CXXFLAGS", ""))
-    headers = {"asio/version.hpp": "libasio-dev", "tsl/robin_set.h": "robin-map-dev"}
-    for header, package in headers.items():
+    for header, package in HEADERS.items():
         if not succeeds(*compiler, *flags, "-E", "-xc++", "-include", header, os.devnull):
             missing.append(package)
     if missing:
