@@ -29,8 +29,8 @@ RecordGenerator::RecordGenerator(std::uint64_t seed, RecordGeneratorOptions opti
   FENCEPOST_CHECK(options.key_count > 0);
 }
 
-GeneratedRecord RecordGenerator::next() {
-  GeneratedRecord record;
+DrawnRecord RecordGenerator::next() {
+  DrawnRecord record;
   if (random_.below(32) != 0) record.key = key();
   if (random_.below(64) != 0) record.value = value();
   record.headers = headers();
@@ -115,7 +115,7 @@ std::string RecordGenerator::binary(std::size_t size) {
   return bytes;
 }
 
-protocol::NewRecord to_new_record(const GeneratedRecord& record) {
+protocol::NewRecord to_new_record(const DrawnRecord& record) {
   protocol::NewRecord converted;
   if (record.key) converted.key = SharedBytes::copy_of(*record.key);
   if (record.value) converted.value = SharedBytes::copy_of(*record.value);

@@ -18,11 +18,11 @@ struct RecordGeneratorOptions {
   std::uint64_t key_count = 10'000;  // at least 1
 };
 
-struct GeneratedRecord {
+struct DrawnRecord {
   std::optional<std::string> key;
   std::optional<std::string> value;
   std::vector<protocol::RecordHeader> headers;
-  bool operator==(const GeneratedRecord&) const = default;
+  bool operator==(const DrawnRecord&) const = default;
 };
 
 class RecordGenerator {
@@ -30,7 +30,7 @@ class RecordGenerator {
   explicit RecordGenerator(std::uint64_t seed, RecordGeneratorOptions options = {});
 
   // Draws a record. One key in 32 and one value in 64 are null.
-  GeneratedRecord next();
+  DrawnRecord next();
 
   // Draws a number below `key_count`. The frequency of n is roughly proportional to 1 / (n + 1).
   std::uint64_t key_index();
@@ -58,6 +58,6 @@ class RecordGenerator {
 };
 
 // Copies the record into the form that producers and `build_batch` take.
-protocol::NewRecord to_new_record(const GeneratedRecord& record);
+protocol::NewRecord to_new_record(const DrawnRecord& record);
 
 }  // namespace fencepost::simulation
