@@ -215,9 +215,10 @@ Result<ByteVector> decompress_zstd(ByteView bytes, std::size_t limit) {
       return malformed(std::string("not zstd data: ") + ZSTD_getErrorName(hint), in.pos);
     out.grow(piece.pos);
     if (out.is_over_limit()) return too_large(limit);
-    if (in.pos < in.size || piece.pos == piece.size) continue;
+    if (in.pos < in.size) continue;
+    // Even if the buffer is full: after the end of a frame, another call would expect a new one.
     if (hint == 0) return out.take();
-    return malformed("the zstd data is truncated", in.pos);
+    if (piece.pos < piece.size) return malformed("the zstd data is truncated", in.pos);
   }
 }
 
