@@ -19,6 +19,7 @@ import postgres
 
 HERE = Path(__file__).resolve().parent
 MANUAL = HERE.parents[1] / "tools/check/RECIPES.md"
+DOWNLOAD = HERE.parent / "interop/download.py"
 SKIPPED = 77
 
 
@@ -32,7 +33,7 @@ def prelude(options):
     """Adds the options to each check, and turns a missing tool or a failed download into a skip."""
     return f"""set -e
         fencepost() {{ {shlex.quote(os.path.abspath(sys.argv[1]))} "$1" --quiet {shlex.join(options)} "${{@:2}}"; }}
-        mvn() {{ command mvn -B "$@" || {{ echo "skipped: Maven is missing, or a download has failed"; exit {SKIPPED}; }}; }}
+        mvn() {{ {shlex.quote(str(DOWNLOAD))} "the libraries of ${{PWD##*/}}" mvn -B "$@"; }}
     """
 
 

@@ -104,6 +104,12 @@ class Suite:
                 sys.stderr.write("".join(f.readlines()[-25:]))
             sys.exit(f"{self.name}: set-up failed ({rc}): {cmd}")
 
+    def download(self, what: str, *command: str, cwd: str | None = None) -> None:
+        """A set-up command that fetches something. Exits with 77 if it fails."""
+        script = os.path.join(HERE, "../interop/download.py")
+        if code := subprocess.call([script, what, *command], cwd=cwd or self.home):
+            sys.exit(code)
+
     def jars(self, version=KAFKA):
         """The directory with the Kafka jars of a version: $INTEROP_KAFKA_LIBS for 4.4.0, else fetched once through Maven."""
         given = os.environ.get("INTEROP_KAFKA_LIBS")
@@ -129,17 +135,8 @@ class Suite:
                         "<groupId>interop</groupId><artifactId>jars</artifactId><version>1</version>"
                         f"<dependencies>{deps}</dependencies></project>"
                     )
-                self.must(
-                    [
-                        "mvn",
-                        "-B",
-                        "-q",
-                        "-f",
-                        pom,
-                        "dependency:copy-dependencies",
-                        f"-DoutputDirectory={libs}",
-                    ]
-                )
+                copy = ["dependency:copy-dependencies", f"-DoutputDirectory={libs}"]
+                self.download(f"Kafka {version}", "mvn", "-B", "-f", pom, *copy)
                 open(os.path.join(libs, ".complete"), "w").close()
         return libs
 

@@ -8,6 +8,8 @@ import shutil
 import subprocess
 import tempfile
 
+from download import download
+
 OPTIONS = ["--headless=new", "--remote-debugging-pipe", "--disable-gpu", "--no-first-run",
            "--disable-background-networking", "--disable-component-update", "--disable-sync"]
 KEY_CODES = {"Backspace": 8, "Tab": 9, "Enter": 13, "Escape": 27, " ": 32, "PageUp": 33,
@@ -23,8 +25,7 @@ def installed_axe():
     script = folder / "node_modules/axe-core/axe.min.js"
     if not script.exists():
         folder.mkdir(parents=True, exist_ok=True)
-        subprocess.run(["npm", "install", "--loglevel=error", "--no-audit", "--prefix=.", AXE],
-                       cwd=folder, check=True)
+        download(AXE, "npm", "install", "--loglevel=error", "--no-audit", "--prefix=.", AXE, cwd=folder)
     return script
 
 

@@ -169,7 +169,7 @@ def client_certificates(world):
 
 
 def kafka_libs():
-    found = subprocess.run([HERE / "kafka_libs"], capture_output=True, text=True)
+    found = subprocess.run([HERE / "kafka_libs"], stdout=subprocess.PIPE, text=True)
     return found.stdout.strip() if found.returncode == 0 else None
 
 
@@ -356,9 +356,9 @@ def main():
         rows += [("kcat through TLS, PLAIN and SCRAM", kcat_everywhere),
                  ("a wrong password is told and shown nowhere", wrong_password),
                  ("a client's certificate names its user", client_certificates)]
-    if java.libs:
-        rows += [("Java's console tools through TLS, PLAIN and SCRAM", java_everywhere(java)),
+    java_rows = [("Java's console tools through TLS, PLAIN and SCRAM", java_everywhere(java)),
                  ("Java's ACL tool, and what it changes", java_acls(java))]
+    rows += [(name, case if java.libs else lambda _: sys.exit(77)) for name, case in java_rows]
     with tempfile.TemporaryDirectory() as folder:
         cases.run(rows, World(sys.argv[1], folder))
 

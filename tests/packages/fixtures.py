@@ -9,14 +9,14 @@ import os
 import platform
 import re
 import shutil
-import subprocess
 import sys
 import tempfile
 from pathlib import Path
 
 from shell import ROOT, run
 
-sys.path.insert(0, str(ROOT / "tools/packaging"))
+sys.path[:0] = [str(ROOT / "tests/interop"), str(ROOT / "tools/packaging")]
+from download import download
 from jar_file import write_jar
 from project import VERSION
 from wheel_file import write_wheel
@@ -28,9 +28,7 @@ def wheel_has_the_pytest_fixture(dist):
     run(sys.executable, "-m", "venv", "venv")
     python = Path("venv/bin/python").absolute()
     install = [python, "-m", "pip", "install", "-q", "--no-compile"]
-    if subprocess.call([*install, "pytest==9.2.0", "confluent-kafka==2.16.1"]) != 0:
-        print("skipped: pip could not install pytest and confluent-kafka")
-        sys.exit(77)
+    download("pytest and confluent-kafka", *install, "pytest==9.2.0", "confluent-kafka==2.16.1")
     run(*install, "--no-index", *dist.glob("*.whl"))
     assert list(Path("venv").glob("lib/*/site-packages/fencepost/py.typed"))
     shutil.copytree(ROOT / "tests/packages/pytest_project", "project")
@@ -43,13 +41,14 @@ def jar_has_the_junit_extension(dist, projects=("junit_project", "spring_project
     version = f"{VERSION}-test"
     coordinates = ["-DgroupId=fencepost", "-DartifactId=fencepost-junit", f"-Dversion={version}"]
     jar = next(dist.glob("*.jar"))
+    download("Maven's install plugin", "mvn", "-B", "install:help")
     run("mvn", "-B", "install:install-file", f"-Dfile={jar}", "-Dpackaging=jar", *coordinates)
     total = 0
     for project in projects:
         shutil.copytree(ROOT / "tests/packages" / project, project)
-        output = run(
-            "mvn", "-B", "test", f"-Dfencepost.version={version}", cwd=project, env=OWN_PROGRAM
-        )
+        maven = ["mvn", "-B", f"-Dfencepost.version={version}"]
+        download(f"the libraries of {project}", *maven, "dependency:resolve", cwd=project)
+        output = run(*maven, "test", cwd=project, env=OWN_PROGRAM)
         count = int(re.findall(r"Tests run: (\d+)", output)[-1])
         assert count > 0, output
         total += count

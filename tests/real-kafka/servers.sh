@@ -57,7 +57,7 @@ start_server() {
 # start_kafka VERSION PORT [ARGUMENT...]: the arguments are those of tests/real-kafka/start.
 start_kafka() {
   require java mvn
-  tests/real-kafka/get "$1" > /dev/null || exit 1
+  tests/real-kafka/get "$1" > /dev/null || exit
   local launcher=start
   [[ $1 != 2.* ]] || launcher=start-zookeeper
   start_server "$2" "tests/real-kafka/$launcher" "$1" "$2" "$work/kafka-$2" "${@:3}"

@@ -24,10 +24,8 @@ class Unavailable(Exception):
 
 
 def download(folder, *command):
-    try:
-        subprocess.run(command, cwd=folder, stdout=sys.stderr, check=True)
-    except (OSError, subprocess.CalledProcessError) as error:
-        raise Unavailable(error) from error
+    if subprocess.call([HERE / "../../interop/download.py", folder.name, *command], cwd=folder) != 0:
+        raise Unavailable("the download has failed")
 
 
 def release(version):
@@ -62,14 +60,14 @@ def node(folder, package, version, relay, node_min):
     if not shutil.which("node") or release(subprocess.check_output(["node", "-v"], text=True)[1:]) < node_min:
         raise Unavailable(f"it needs Node.js {node_min[0]}.{node_min[1]}")
     if not (folder / "package-lock.json").exists():
-        download(folder, "npm", "install", "--silent", "--ignore-scripts", "--prefix", ".", f"{package}@{version}")
+        download(folder, "npm", "install", "--loglevel=error", "--ignore-scripts", "--prefix", ".", f"{package}@{version}")
     return ["node", shutil.copy(HERE / relay, folder)]
 
 
 def java(folder, version):
     if not (folder / "libs").exists():
         (folder / "pom.xml").write_text(POM.format(version))
-        download(folder, "mvn", "-q", "-B", "dependency:copy-dependencies", "-DoutputDirectory=libs")
+        download(folder, "mvn", "-B", "dependency:copy-dependencies", "-DoutputDirectory=libs")
     built = folder / "relay.jar"  # a JVM archives only the classes of jars
     if not built.exists() or built.stat().st_mtime < (HERE / "Relay.java").stat().st_mtime:
         subprocess.run(["javac", "-cp", "libs/*", "-d", "classes", HERE / "Relay.java"], cwd=folder, check=True)

@@ -105,7 +105,10 @@ def main():
         sys.exit(f"{__doc__}rows: {' '.join(ROWS)}")
     kafka = []
     if version := os.environ.get("KAFKA"):
-        kafka = ["--kafka", subprocess.check_output([HERE / "../../real-kafka/get", version], text=True).strip()]
+        fetched = subprocess.run([HERE / "../../real-kafka/get", version], stdout=subprocess.PIPE, text=True, check=False)
+        if fetched.returncode:
+            sys.exit(fetched.returncode)
+        kafka = ["--kafka", fetched.stdout.strip()]
     results = []
     for name, row in [(key, it) for key in names for it in ROWS[key] if it.is_confirmed or not kafka]:
         try:
