@@ -29,7 +29,11 @@ def piped(*command):
 
 def on_terminal(columns, *command, **variables):
     """Returns what the command writes to a terminal of that width."""
-    screen, device = pty.openpty()
+    try:
+        screen, device = pty.openpty()
+    except OSError as error:
+        print(f"skipped: this case needs a pseudo-terminal; is /dev/pts mounted? ({error})")
+        sys.exit(77)
     fcntl.ioctl(device, termios.TIOCSWINSZ, struct.pack("4H", 24, columns, 0, 0))
     inherited = {key: it for key, it in os.environ.items() if key not in ("COLUMNS", "NO_COLOR")}
     environment = {**inherited, "TERM": "xterm", **variables}
