@@ -124,6 +124,10 @@ def check_macro_stays_the_users(prefix):
     assert [it.name for it in headers] == ["check.h"], "a header must use FENCEPOST_CHECK"
 
 
+def licence_is_installed(prefix: Path) -> None:
+    assert (prefix / "share/doc/fencepost/LICENSE").read_text() == (ROOT / "LICENSE").read_text()
+
+
 def main(build):
     if not (shutil.which("cmake") and shutil.which("kcat")):
         print("skipped: this test needs cmake and kcat")
@@ -134,7 +138,7 @@ def main(build):
         prefix = next(Path(work).rglob("bin/fencepost")).parents[1]
         checks = [cmake_builds, service_sums, pkg_config_is_complete, headers_are_complete]
         checks += [client_examples_run, client_manual_shows_the_examples]
-        checks += [released_include_paths_forward, check_macro_stays_the_users]
+        checks += [released_include_paths_forward, check_macro_stays_the_users, licence_is_installed]
         cases.run([(check.__name__, check) for check in checks], prefix)
 
 

@@ -11,6 +11,10 @@ DESCRIPTION = """
  Fencepost tests transactional applications against crashes and lost responses,
  finds and ends hanging transactions on real clusters, and includes a course on
  exactly-once semantics."""
+COPYRIGHT = """\
+Fencepost is licensed under the Apache License, Version 2.0. Its text is in LICENSE
+and in /usr/share/common-licenses/Apache-2.0. See also THIRD-PARTY-NOTICES.
+"""
 
 
 def library_dependencies(program: Path) -> str:
@@ -23,10 +27,7 @@ def write_deb(root: Path, output: Path) -> Path:
     share = root / "usr/share"
     output_of("gzip", "-9n", share / "man/man1/fencepost.1")
     (share / "zsh/site-functions").rename(share / "zsh/vendor-completions")
-    (share / "doc/fencepost/copyright").write_text(
-        (share / "doc/fencepost/LICENSE").read_text()
-        + "and in /usr/share/common-licenses/Apache-2.0. See also THIRD-PARTY-NOTICES.\n"
-    )
+    (share / "doc/fencepost/copyright").write_text(COPYRIGHT)
     files = files_below(root)
     with_parent(root / "DEBIAN/md5sums").write_text(output_of("md5sum", *files, cwd=root))
     architecture = output_of("dpkg", "--print-architecture").strip()

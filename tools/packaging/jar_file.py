@@ -8,7 +8,7 @@ import zipfile
 from pathlib import Path
 
 from project import ROOT, VERSION
-from staging import files_below
+from staging import files_below, legal_files
 
 JAR_NAME = f"fencepost-junit-{VERSION}.jar"
 GSON_NOTICE = "fencepost.junit.gson is Gson, Copyright Google Inc., under the Apache License 2.0.\n"
@@ -24,13 +24,11 @@ def write_jar(prefix: Path, output: Path) -> Path:
 
     folder = f"fencepost/junit/Linux-{platform.machine()}"
     binaries = [file for file in files_below(prefix) if file.parts[0] != "share"]
-    documents = prefix / "share/doc/fencepost"
     with zipfile.ZipFile(jar, "a", zipfile.ZIP_DEFLATED) as archive:
         archive.writestr(f"{folder}/index", "\n".join(map(str, binaries)))
         for file in binaries:
             archive.write(prefix / file, f"{folder}/{file}")
         archive.writestr("META-INF/NOTICE", GSON_NOTICE)
-        for file in files_below(documents):
-            if file.parts[0] in ("LICENSE", "THIRD-PARTY-NOTICES", "licenses"):
-                archive.write(documents / file, f"META-INF/{file}")
+        for file, text in legal_files(prefix).items():
+            archive.writestr(f"META-INF/{file}", text)
     return jar

@@ -28,6 +28,7 @@ run_command('forward_headers', files('moved_headers.tsv'), meson.project_source_
 
 header_folder = get_option('includedir') / 'fencepost'
 meson.add_install_script('install_headers', header_folder)
+install_data('../../LICENSE', install_dir: get_option('datadir') / 'doc/fencepost')
 
 foreach name, package : packages
   full_name = 'fencepost-' + name

@@ -2,11 +2,26 @@
 
 import re
 import shutil
+import subprocess
+import sys
 from pathlib import Path
 
-from project import DEBIAN_LIBRARIES, output_of
+from project import DEBIAN_LIBRARIES, ROOT, output_of
 
 COMMON_LICENSES = Path("/usr/share/common-licenses")
+# Other distributions keep a folder here for each package.
+PACKAGE_LICENSES = Path("/usr/share/licenses")
+# Where their name for a library is not Debian's without `lib` and `-dev`.
+OTHER_NAMES = {
+    "libisal-dev": ["isa-l"],
+    "libssl-dev": ["openssl"],
+    "libzip-dev": ["libzip"],
+    "nlohmann-json3-dev": ["nlohmann-json", "json"],
+    "zlib1g-dev": ["zlib", "zlib-ng"],
+}
+JAVASCRIPT = Path("/usr/share/javascript")
+COURSE_LIBRARIES = ["codemirror", "marked"]
+MISSING = "The build machine has no licence text of {}. Add it before you distribute this package.\n"
 INTRODUCTION = """\
 Fencepost contains or links code from the packages below. Bundled shared libraries are built
 from the named source packages of %s, or from conda-forge's recipes where that is stated.
@@ -35,14 +50,48 @@ def system_library_notices(bundled: list[Path]) -> dict[str, str]:
     return debian_notices([*DEBIAN_LIBRARIES, *map(owning_package, bundled)])
 
 
+def installed_notice(package: str, names: list[str]) -> dict[str, str]:
+    """The notice of a library on any distribution. If it finds none, the notice says so."""
+    try:
+        return debian_notices([package])
+    except (OSError, subprocess.CalledProcessError):
+        folders = {form.format(it) for it in names for form in ("{}", "lib{}", "{}-devel", "{}-libs")}
+    files = [it for name in sorted(folders) for it in sorted((PACKAGE_LICENSES / name).rglob("*"))]
+    text = "\n".join(it.read_text("utf-8", "replace") for it in files if it.is_file())
+    if not text:
+        text = MISSING.format(names[0])
+        sys.stderr.write(f"warning: {text}")
+    return {names[0]: text}
+
+
+def source_build_notices() -> dict[str, str]:
+    """Covers the headers that are compiled into a program that bundles no shared library."""
+    notices: dict[str, str] = {}
+    for package in DEBIAN_LIBRARIES:
+        name = package.removeprefix("lib").removesuffix("-dev")
+        notices |= installed_notice(package, OTHER_NAMES.get(package, [name]))
+    return notices
+
+
+def distribution_name() -> str:
+    file = Path("/etc/os-release")
+    found = re.search(r'PRETTY_NAME="(.*)"', file.read_text()) if file.exists() else None
+    return found[1] if found else "the build machine"
+
+
 def write_notices(prefix: Path, library_notices: dict[str, str]) -> None:
-    notices = library_notices | debian_notices(["libjs-codemirror", "libjs-marked"])
-    text = INTRODUCTION % re.findall(r'PRETTY_NAME="(.*)"', Path("/etc/os-release").read_text())[0]
+    notices = dict(library_notices)
+    # Without one of them, the program is built without the course.
+    if all((JAVASCRIPT / name).exists() for name in COURSE_LIBRARIES):
+        for name in COURSE_LIBRARIES:
+            notices |= installed_notice(f"libjs-{name}", [name])
+    text = INTRODUCTION % distribution_name()
     text += "".join(f"\n==== {source} ====\n\n{notices[source]}" for source in sorted(notices))
 
     folder = prefix / "share/doc/fencepost"
     (folder / "THIRD-PARTY-NOTICES").write_text(text, "utf-8")
     (folder / "licenses").mkdir()
-    for file in COMMON_LICENSES.iterdir():
-        if file.name == "Apache-2.0" or str(file) in text or f"License: {file.name}.0" in text:
+    shutil.copyfile(ROOT / "LICENSE", folder / "licenses/Apache-2.0")
+    for file in COMMON_LICENSES.glob("*"):
+        if str(file) in text or f"License: {file.name}.0" in text:
             shutil.copy(file, folder / "licenses")

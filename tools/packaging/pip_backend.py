@@ -4,6 +4,7 @@ import platform
 import tempfile
 from pathlib import Path
 
+from notices import source_build_notices, write_notices
 from project import ROOT, build, output_of, require_build_packages
 from staging import stage_program
 from wheel_file import ENTRY_POINTS, METADATA, NAME, write_wheel
@@ -26,6 +27,7 @@ def build_wheel(
     with tempfile.TemporaryDirectory() as work:
         prefix = Path(work, "prefix")
         stage_program(build(Path(work, "build"), "fencepost", "-Dtests=false"), prefix)
+        write_notices(prefix, source_build_notices())
         return write_wheel(prefix, f"linux_{platform.machine()}", Path(wheel_directory)).name
 
 

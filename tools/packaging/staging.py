@@ -55,3 +55,10 @@ def required_glibc(prefix: Path) -> tuple[int, int]:
 
 def files_below(folder: Path) -> list[Path]:
     return sorted(path.relative_to(folder) for path in folder.rglob("*") if path.is_file())
+
+
+def legal_files(prefix: Path) -> dict[Path, bytes]:
+    """The licence and the notices, by their paths in the folder of the manuals."""
+    folder = prefix / "share/doc/fencepost"
+    names = ("LICENSE", "THIRD-PARTY-NOTICES", "licenses")
+    return {it: (folder / it).read_bytes() for it in files_below(folder) if it.parts[0] in names}

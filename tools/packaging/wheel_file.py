@@ -6,7 +6,7 @@ import zipfile
 from pathlib import Path
 
 from project import ROOT, SUMMARY, VERSION
-from staging import files_below
+from staging import files_below, legal_files
 
 NAME = f"fencepost-{VERSION}"
 METADATA = f"""\
@@ -39,6 +39,7 @@ def write_wheel(prefix: Path, platform_tag: str, output: Path) -> Path:
     files[f"{info}/METADATA"] = METADATA.encode()
     files[f"{info}/WHEEL"] = header.encode()
     files[f"{info}/entry_points.txt"] = ENTRY_POINTS.encode()
+    files |= {f"{info}/licenses/{file}": text for file, text in legal_files(prefix).items()}
     record = "".join(record_line(name, data) for name, data in files.items())
     files[f"{info}/RECORD"] = f"{record}{info}/RECORD,,\n".encode()
 
