@@ -3,7 +3,11 @@ if get_option('b_sanitize') == 'none'
   test('libraries', find_program('libraries.py'), args: [meson.project_build_root()],
     depends: installable, suite: 'interop', env: interop_environment, timeout: 240)
   test('prepare', find_program('prepare.py'), env: interop_environment)
-  test('scripts', find_program('scripts.py'), env: interop_environment, timeout: 120)
+  test('scripts', find_program('scripts.py'), env: interop_environment, timeout: 240)
+  test('slices', find_program('../slices/checks.py'), env: interop_environment, timeout: 120)
+  test('downloads', find_program('downloads.py'), env: interop_environment, timeout: 120)
+  test('licences', find_program('licences.py'), args: [fencepost], env: interop_environment,
+    timeout: 120)
   test('pytest_fixture', find_program('fixtures.py'), args: [fencepost, 'wheel'],
     suite: 'interop', env: interop_environment, timeout: 300)
 endif

@@ -133,6 +133,33 @@ def ci_stops_at_once_without_the_history(root: Path) -> None:
     assert "git fetch --unshallow" in output and not (root / "build").exists(), output
 
 
+def ci_gives_the_slices_the_time_left_and_counts_them(root: Path) -> None:
+    add_test(root, "passes", "")
+    steps = ["tools/layout", "tools/lint", "tests/released/check", "tests/fuzz/run", "program"]
+    steps += ["tests/long/differential", "tests/long/releases", "tests/long/single-writer"]
+    for step in steps:
+        write_script(root / step, "")
+    write_script(root / "tests/sanitized", "sleep 1")
+    write_script(root / "tests/released/HEAD/flags.tsv", "")
+    commit_all(root)
+    for script, code, total in [
+        ("echo 3 passed, 0 failed, 0 skipped", 0, "14 passed, 0 failed, 0 skipped"),
+        ("echo 0 passed, 0 failed, 1 skipped; exit 77", 1, "11 passed, 1 failed, 1 skipped"),
+        ("echo 3 passed, 0 failed, 0 skipped; kill -KILL $$", 1, "11 passed, 1 failed, 0 skipped"),
+    ]:
+        write_script(root / "tests/rotation", f'echo "${{2#--seconds=}}" > seconds; {script}')
+        output = run(root / ".ci/run", code=code)
+        assert output.endswith(f"\n{total}\n"), output
+        assert 45 * 60 < int((root / "seconds").read_text()) < 52 * 60
+
+
+def the_reason_for_a_failed_download_is_shown(root: Path) -> None:
+    shutil.copy(ROOT / "tests/interop/download.py", root)
+    add_test(root, "fetches", "../download.py jars sh -c 'echo no route; exit 1'")
+    output = run(root / "tools/test", code=77)
+    assert "could not download jars: sh exited with 1\n    no route\n" in output, output
+
+
 def a_missing_locale_does_not_stop_the_build(root: Path) -> None:
     (root / "tools/jobs").write_text("#!/bin/bash\necho 4\n")  # bash warns at its start
     run(root / "tools/demo", env={"LC_ALL": "xx_XX.UTF-8"}, code=41)
@@ -169,6 +196,8 @@ CASES = [
     a_killed_compiler_runs_again_alone,
     a_run_that_only_skipped_is_not_a_success,
     ci_stops_at_once_without_the_history,
+    ci_gives_the_slices_the_time_left_and_counts_them,
+    the_reason_for_a_failed_download_is_shown,
     a_missing_locale_does_not_stop_the_build,
     binary_output_does_not_hide_a_failure,
     the_seed_follows_the_commit_of_another_users_checkout,

@@ -1,0 +1,87 @@
+"""Parses table.txt, and decides which slices CI runs in which order. Nothing here does I/O."""
+
+import fnmatch
+import hashlib
+import itertools
+from collections import Counter
+from dataclasses import dataclass
+from fractions import Fraction
+
+# A longer slice would not fit after a cold build.
+MINUTES_MAX = 12
+
+
+@dataclass(frozen=True)
+class Slice:
+    minutes: int
+    variables: tuple[str, ...]
+    test: str
+    arguments: tuple[str, ...]
+    paths: tuple[str, ...]
+    needs: frozenset[str]
+
+    def __str__(self) -> str:
+        return " ".join([*self.variables, self.test, *self.arguments])
+
+    def covers(self, file: str) -> bool:
+        paths = (it for it in self.paths if it.endswith(".md") == file.endswith(".md"))
+        is_the_test = file == f"tests/long/{self.test}"
+        return is_the_test or any(fnmatch.fnmatchcase(file, f"{it}*") for it in paths)
+
+
+def parse_slice(cells: list[list[str]]) -> Slice:
+    (minutes,), command, paths, needs = cells if len(cells) == 4 else [*cells, []]
+    variables = tuple(itertools.takewhile(lambda it: "=" in it, command))
+    test, *arguments = command[len(variables) :]
+    if not paths or not 1 <= int(minutes) <= MINUTES_MAX:
+        raise ValueError(f"a slice needs a path, and takes 1 to {MINUTES_MAX} minutes")
+    return Slice(int(minutes), variables, test, tuple(arguments), tuple(paths), frozenset(needs))
+
+
+def parse_table(text: str) -> tuple[list[Slice], list[str]]:
+    """Returns the slices and the tests for a release. Raises ValueError for a malformed row."""
+    slices, release_tests = [], []
+    for number, line in enumerate(text.splitlines(), start=1):
+        match [cell.split() for cell in line.partition("#")[0].split("|")]:
+            case [[]]:
+                pass
+            case [["release"], [test]]:
+                release_tests.append(test)
+            case cells:
+                try:
+                    slices.append(parse_slice(cells))
+                except ValueError as error:
+                    raise ValueError(f"line {number} of the table is malformed: {error}") from error
+    return slices, release_tests
+
+
+def by_relevance(slices: list[Slice], changed: list[str]) -> list[Slice]:
+    """The slices that cover a changed file, the most specific first.
+
+    Each file divides one vote among the slices that cover it. The slice with the most votes comes
+    next, or among equals the shortest. The votes of its files then drop to a quarter, so that the
+    other parts of the change get their turn.
+    """
+    files = {it: covered for it in slices if (covered := list(filter(it.covers, changed)))}
+    counts = Counter(itertools.chain(*files.values()))
+    votes = {file: Fraction(1, count) for file, count in counts.items()}
+    ordered = []
+    while files:
+        best = max(files, key=lambda it: (sum(votes[file] for file in files[it]), -it.minutes))
+        ordered.append(best)
+        for file in files.pop(best):
+            votes[file] /= 4
+    return ordered
+
+
+def plan(slices: list[Slice], changed: list[str], commit: str, offered: set[str]) -> list[Slice]:
+    """Orders the slices whose needs are offered. The commit orders only those without a change."""
+    possible = [it for it in slices if it.needs <= offered]
+    selected = by_relevance(possible, changed)
+    others = [it for it in possible if it not in selected]
+    others.sort(key=lambda it: hashlib.sha256(f"{commit} {it}".encode()).digest())
+    return selected + others
+
+
+def next_slice(waiting: list[Slice], seconds_left: float) -> Slice | None:
+    return next((it for it in waiting if 60 * it.minutes <= seconds_left), None)
