@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <set>
 
+#include "protocol/records/record_batch_layout.h"
+
 namespace fencepost::client {
 
 namespace {
@@ -46,12 +48,19 @@ Error at_offset(std::int64_t offset, Error error) {
   return error;
 }
 
-Error with_format_advice(std::int64_t offset, Error error) {
-  if (error.text != "magic 0" && error.text != "magic 1") return error;
-  error.text = "records at or after offset " + std::to_string(offset) +
+// Stops before a message of an old format, which is an error only when the reader reaches it.
+Result<std::vector<protocol::RecordBatchView>> open_readable_batches(const SharedBytes& bytes,
+                                                                     std::int64_t fetch_offset) {
+  Result<std::vector<protocol::RecordBatchView>> batches = protocol::open_batches(bytes);
+  if (batches) return batches;
+  Error error = batches.error();
+  if (error.field != "magic" || bytes.data()[error.offset] > 1) return error;
+  if (const std::size_t start = error.offset - protocol::batch_layout::magic_at; start > 0)
+    return protocol::open_batches(bytes.slice(0, start));
+  error.text = "records at or after offset " + std::to_string(fetch_offset) +
                " use a message format older than Kafka 0.11 (" + error.text +
-               "), which this client does not read; set the topic's message.format.version to 0.11 "
-               "or later and start after them, or copy them to a new topic";
+               "); start after them, or copy them to a new topic with another client. Before Kafka "
+               "4.0, also set the topic's message.format.version to 0.11 or later";
   return error;
 }
 
@@ -63,8 +72,8 @@ Result<VisibleBatches> visible_batches(const protocol::FetchResponse::PartitionD
   visible.position = fetch_offset;
   if (!answer.records.has_value() || answer.records->bytes.empty()) return visible;
   Result<std::vector<protocol::RecordBatchView>> batches =
-      protocol::open_batches(answer.records->bytes);
-  if (!batches) return with_format_advice(fetch_offset, batches.error());
+      open_readable_batches(answer.records->bytes, fetch_offset);
+  if (!batches) return batches.error();
   if (batches->empty())
     return Error{ErrorKind::malformed, "the Fetch response ends in the middle of its first batch"};
 

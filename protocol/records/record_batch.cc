@@ -60,6 +60,13 @@ Opening look_at(ByteView bytes) {
   return {std::nullopt, bytes.size() < static_cast<std::size_t>(length) + log_overhead_bytes};
 }
 
+// The offset of a compressed message is that of its last record.
+std::string describe_old_message(ByteView message) {
+  return "the message at offset " +
+         std::to_string(load_big_endian<std::int64_t>(&message[base_offset_at])) + " has format v" +
+         std::to_string(message[magic_at]) + "; only v2 is supported";
+}
+
 // A length below zero is null in records, whatever it is.
 OptionalBytes read_bytes(Reader& reader, bool keep) {
   const std::int32_t length = reader.varint();
@@ -232,6 +239,8 @@ Result<std::vector<RecordBatchView>> open_batches(const SharedBytes& bytes) {
     const Result<RecordBatchView> batch = RecordBatchView::open(rest);
     if (!batch) {
       Error error = batch.error();
+      if (error.offset == magic_at && rest.data()[magic_at] < 2)
+        error.text = describe_old_message(rest.view());
       error.offset += offset;
       return error;
     }
