@@ -1,6 +1,7 @@
 # Deterministic simulation of real Processors. The scenario engine shares its world.
 simulation_dependencies = [fencing, minibroker, dependency('fmt')]
-simulation_lib = static_library('simulation', files(
+record_generator_source = files('record_generator.cc')
+simulation_lib = static_library('simulation', record_generator_source + files(
   'administrator.cc',
   'application.cc',
   'conditions.cc',

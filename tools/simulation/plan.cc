@@ -301,6 +301,8 @@ fencing::ProcessorOptions processor_options(const Plan& plan, int worker) {
         options.settings.end(),
         {"time.mode=event", "time.grace.ms=" + std::to_string(plan.time.grace_ms),
          "time.confirm.records=" + std::to_string(plan.time.confirming_records)});
+  if (plan.worker_codec != protocol::CompressionType::none)
+    options.settings.push_back("compression.type=" + std::string(to_string(plan.worker_codec)));
   if (plan.adds_partition) options.settings.emplace_back("metadata.max.age.ms=2000");
   if (plan.on_bad_record == fencing::BadRecordPolicy::dead_letter)
     options.dead_letters = dead_letter_topic;
@@ -324,6 +326,10 @@ std::string describe_world(const Plan& plan) {
   if (plan.compacts) text += ", compaction";
   if (plan.expires_ids) text += ", id expiry";
   if (plan.expires_offsets) text += ", offset expiry";
+  if (plan.input_codec != protocol::CompressionType::none)
+    text += ", " + std::string(to_string(plan.input_codec)) + " input";
+  if (plan.worker_codec != protocol::CompressionType::none)
+    text += ", " + std::string(to_string(plan.worker_codec)) + " snapshots";
   return text + describe_conditions(plan);
 }
 

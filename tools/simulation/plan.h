@@ -122,6 +122,9 @@ struct Plan {
   bool expires_offsets = false;
   fencing::FlushPolicy flush;
   std::vector<Fault> faults;
+  // From selected_plan(), for a workload without a generator of its own.
+  protocol::CompressionType input_codec = protocol::CompressionType::none;
+  protocol::CompressionType worker_codec = protocol::CompressionType::none;
   // From add_conditions().
   bool has_output = false;
   bool has_timers = false;

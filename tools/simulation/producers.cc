@@ -15,6 +15,13 @@ protocol::NewRecord to_new_record(const GeneratedRecord& generated, std::int64_t
   return record;
 }
 
+// Few keys, so that each has a history within a short run.
+RecordGeneratorOptions generator_options(const Plan& plan) {
+  RecordGeneratorOptions options{.key_count = 5};
+  if (has_size_limits(plan)) options.value_bytes_max = workload_record_bytes_max / 2;
+  return options;
+}
+
 }  // namespace
 
 Producers::Producers(Context& context)
@@ -25,7 +32,8 @@ Producers::Producers(Context& context)
       administrator_(context, client_),
       random_(Random(context.plan.seed).next(), "input"),
       own_random_(Random(context.plan.seed).next(), "own input"),
-      time_random_(Random(context.plan.seed).next(), "own times") {}
+      time_random_(Random(context.plan.seed).next(), "own times"),
+      generator_(Random(context.plan.seed).next(), generator_options(context.plan)) {}
 
 Producers::~Producers() {
   context_.world->run_until([this] { return is_idle(); });
@@ -52,11 +60,13 @@ void Producers::spawn(asio::awaitable<void> work) {
 }
 
 client::TransactionalProducer Producers::make_producer(std::optional<std::string> transactional_id,
+                                                       protocol::CompressionType codec,
                                                        Duration transaction_timeout) {
   client::TransactionalProducerOptions options;
   options.transactional_id = std::move(transactional_id);
   options.transaction_timeout = transaction_timeout;
   if (context_.plan.has_quotas) options.pipeline.batch_bytes_max = 2'000;
+  options.pipeline.compression = codec;
   options.pipeline.delivery_timeout = std::chrono::seconds(2);
   return {context_.world->io().get_executor(), client_, options};
 }
@@ -76,14 +86,24 @@ void Producers::disturb_time(GeneratedRecord& record) {
   if (draw > 15) record.timestamp = now_ms - static_cast<std::int64_t>(time_random_.below(3'000));
 }
 
+GeneratedRecord Producers::draw_record() {
+  const Workload& workload = context_.options.workload;
+  if (workload.generate_at) return workload.generate_at(random_, context_.now_ms());
+  if (workload.generate) return workload.generate(random_);
+  // A run has few records. The default workload keeps keyless records, removals and records
+  // without effect frequent among them.
+  GeneratedRecord record = default_workload().generate(random_);
+  if (record.key) record.key = "k" + std::to_string(1 + generator_.key_index());
+  if (record.value && record.value != "0") record.value = generator_.value();
+  record.headers = generator_.headers();
+  return record;
+}
+
 void Producers::append_burst(client::TransactionalProducer& producer) {
   const auto partition = static_cast<std::int32_t>(
       random_.below(static_cast<std::uint64_t>(context_.input_partitions)));
   for (std::uint64_t count = 1 + random_.below(5); count > 0; --count) {
-    const Workload& workload = context_.options.workload;
-    const GeneratedRecord generated = workload.generate_at
-                                          ? workload.generate_at(random_, context_.now_ms())
-                                          : workload.generate(random_);
+    const GeneratedRecord generated = draw_record();
     if (context_.plan.has_quotas &&
         generated.key.value_or("").size() + generated.value.value_or("").size() >
             workload_record_bytes_max)
@@ -103,7 +123,8 @@ void Producers::append_burst(client::TransactionalProducer& producer) {
 asio::awaitable<void> Producers::write_input(int bursts, Duration gap_max) {
   const bool is_transactional = context_.plan.has_transactional_input;
   client::TransactionalProducer producer =
-      make_producer(is_transactional ? std::optional<std::string>("input") : std::nullopt);
+      make_producer(is_transactional ? std::optional<std::string>("input") : std::nullopt,
+                    context_.plan.input_codec);
   client::ProducerOutcome outcome = co_await producer.init();
   for (int burst = 0; burst < bursts && !context_.findings.is_over; ++burst) {
     const Duration gap(random_.below(static_cast<std::uint64_t>(gap_max.count())));
@@ -124,7 +145,7 @@ asio::awaitable<void> Producers::write_input(int bursts, Duration gap_max) {
 
 asio::awaitable<void> Producers::write_and_abort(Fault fault) {
   client::TransactionalProducer producer =
-      make_producer("stranger-" + std::to_string(fault.number),
+      make_producer("stranger-" + std::to_string(fault.number), protocol::CompressionType::none,
                     std::max<Duration>(std::chrono::seconds(10), fault.duration));
   client::ProducerOutcome outcome = co_await producer.init();
   if (outcome.ok()) outcome = co_await producer.begin();

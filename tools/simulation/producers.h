@@ -5,6 +5,7 @@
 #include "client/transactional_producer.h"
 #include "tools/simulation/administrator.h"
 #include "tools/simulation/context.h"
+#include "tools/simulation/record_generator.h"
 
 namespace fencepost::simulation {
 
@@ -34,7 +35,9 @@ class Producers {
   void spawn(asio::awaitable<void> work);
   client::TransactionalProducer make_producer(
       std::optional<std::string> transactional_id,
+      protocol::CompressionType codec = protocol::CompressionType::none,
       Duration transaction_timeout = std::chrono::seconds(10));
+  GeneratedRecord draw_record();
   void disturb_time(GeneratedRecord& record);
   void append_burst(client::TransactionalProducer& producer);
   asio::awaitable<void> write_input(int bursts, Duration gap_max);
@@ -48,6 +51,7 @@ class Producers {
   Random random_;
   Random own_random_;   // for the simulation's own keys
   Random time_random_;  // for their timestamps
+  RecordGenerator generator_;
   int running_ = 0;
 };
 

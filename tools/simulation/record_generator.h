@@ -1,5 +1,5 @@
-// Realistic records for the simulations, `torture` and the benchmarks. Replay files store only a
-// seed, so a seed must keep giving the same records on every platform.
+// Realistic records for the simulations, `torture` and the benchmarks. A failure is replayed from
+// its seed, so a seed must give the same records on every platform.
 #pragma once
 
 #include <cstdint>

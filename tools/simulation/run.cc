@@ -6,6 +6,7 @@
 #include "tools/simulation/conditions.h"
 #include "tools/simulation/driver.h"
 #include "tools/simulation/epilogue.h"
+#include "tools/simulation/record_generator.h"
 #include "tools/simulation/workload_timers.h"
 
 namespace fencepost::simulation {
@@ -61,6 +62,12 @@ Plan selected_plan(std::uint64_t seed, const SimulationOptions& options) {
   // Without transactions, output and the state's checksum promise nothing.
   if (options.fence == fencing::Fence::generation || options.workload.context_fold)
     add_conditions(plan, options.workload);
+  if (!options.workload.generate && !options.workload.generate_at) {
+    RecordGenerator generator(seed);
+    plan.input_codec = generator.codec();
+    // Compressed, the backlog and the oversized states would not reach the limits.
+    if (!has_size_limits(plan)) plan.worker_codec = generator.codec();
+  }
   if (options.faults)
     std::erase_if(plan.faults, [&options](const Fault& it) {
       return std::ranges::count(*options.faults, it.number) == 0;

@@ -27,6 +27,8 @@ struct GeneratedRecord {
 // that begin with "__simulation-", with which the simulation adds records of its own.
 struct Workload {
   fencing::Fold fold;
+  // Without this and `generate_at`, the input is JSON and binary records of up to 1 MB, with
+  // headers, skewed keys and every codec.
   std::function<GeneratedRecord(Random& random)> generate;
   fencing::ContextFold context_fold = {};  // if set, it is used instead of `fold`
   fencing::TimerCallback on_timer = {};

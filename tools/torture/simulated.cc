@@ -76,6 +76,7 @@ void SimulatedTorture::add_to(CLI::App& torture) {
 
 int SimulatedTorture::run(std::uint64_t seed, const std::string& fence) const {
   simulation::SimulationOptions options{.runs = runs, .seed = seed, .jobs = jobs};
+  options.workload.generate = nullptr;  // selects the generator of realistic records
   if (fence == "none") options.fence = fencing::Fence::none;
   if (!faults.empty()) {
     options.faults = parse_fault_numbers(faults);
