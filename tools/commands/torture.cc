@@ -223,10 +223,12 @@ asio::awaitable<void> end_workers(Torture& torture, Instant begin) {
 }
 
 asio::awaitable<void> keep_producing(Torture* torture) {
-  Result<std::int64_t> produced = co_await produce_events(
-      torture->command.cluster(), torture->command.io().get_executor(), torture->topics,
-      torture->options.keys, torture->options.events_per_second, torture->options.seed,
-      &torture->is_over);
+  const TortureOptions& options = torture->options;
+  const TortureInput input{options.seed, static_cast<std::uint64_t>(options.keys),
+                           options.events_per_second, options.quota_bytes_per_second > 0};
+  Result<std::int64_t> produced =
+      co_await produce_events(torture->command.cluster(), torture->command.io().get_executor(),
+                              torture->topics, input, &torture->is_over);
   if (!produced) give_up(*torture, produced.error());
   torture->produced.emplace(std::move(produced));
 }

@@ -1,9 +1,11 @@
 #include "tools/torture/topics.h"
 
+#include "client/consumer/record_cursor.h"
 #include "client/partition_reader.h"
 #include "client/producer/partitioner.h"
 #include "client/routing/explained.h"
 #include "fencing/partition_owner.h"
+#include "tools/simulation/record_generator.h"
 
 namespace fencepost::tools {
 
@@ -11,6 +13,8 @@ namespace {
 
 using client::Task;
 using protocol::ErrorCode;
+
+constexpr std::string_view payload_header_name = "payload";
 
 // All committed records up to the high watermark.
 Task<std::vector<protocol::Record>> read_all(client::ClusterClient& cluster,
@@ -40,8 +44,12 @@ Task<std::vector<protocol::Record>> read_all(client::ClusterClient& cluster,
       co_return Error{ErrorKind::stalled, "reading " + to_string(partition) + " stops at " +
                                               std::to_string(reader.position()) + " of " +
                                               std::to_string(*end)};
-    for (protocol::Record& record : fetched->records)
-      if (record.offset < *end) records.push_back(std::move(record));
+    for (protocol::Record& record : fetched->records) {
+      // No claim needs the payloads, which would fill the memory after a long run.
+      if (!record.headers.empty() && record.headers.back().key == payload_header_name)
+        record.headers.clear();
+      if (record.offset < *end) records.push_back(client::owning_copy(record));
+    }
   }
   co_await reader.close();
   co_return records;
@@ -51,30 +59,49 @@ std::string text_of(const protocol::OptionalBytes& bytes) {
   return bytes.has_value() ? std::string(bytes->text()) : std::string();
 }
 
+// The example services accept only numbers as values, so the generated value goes into a header.
+protocol::NewRecord draw_event(const TortureInput& input, Random& random,
+                               simulation::RecordGenerator& generator) {
+  protocol::NewRecord record;
+  if (input.is_under_quota) {
+    record.key = SharedBytes::copy_of("k" + std::to_string(random.below(input.keys)));
+  } else {
+    record = to_new_record(generator.next());
+    record.headers.push_back({std::string(payload_header_name), record.value});
+  }
+  record.value = SharedBytes::copy_of(std::to_string(1 + random.below(9)));
+  return record;
+}
+
 }  // namespace
 
 Task<std::int64_t> produce_events(client::ClusterClient& cluster, asio::any_io_executor executor,
-                                  TortureTopics topics, int keys, int events_per_second,
-                                  std::uint64_t seed, const bool* should_stop) {
+                                  TortureTopics topics, TortureInput input,
+                                  const bool* should_stop) {
   constexpr int rounds_per_second = 50;
-  client::TransactionalProducer producer(std::move(executor), cluster, {});
-  client::ProducerOutcome outcome = co_await producer.init();
-  Random random(seed, "events");
+  std::vector<std::unique_ptr<client::TransactionalProducer>> producers;  // by codec
+  client::ProducerOutcome outcome;
+  for (int id = 0; outcome.ok() && protocol::compression_of(id); ++id) {
+    client::TransactionalProducerOptions options;
+    options.pipeline.compression = static_cast<protocol::CompressionType>(id);
+    producers.push_back(
+        std::make_unique<client::TransactionalProducer>(executor, cluster, options));
+    outcome = co_await producers.back()->init();
+  }
+  Random random(input.seed, "events");
+  simulation::RecordGenerator generator(input.seed, {.key_count = input.keys});
   std::int64_t acknowledged = 0;
   while (outcome.ok() && !*should_stop) {
-    const int count = std::max(events_per_second / rounds_per_second, 1);
+    client::TransactionalProducer& producer =
+        *producers[static_cast<std::size_t>(generator.codec())];
+    const int count = std::max(input.events_per_second / rounds_per_second, 1);
     for (int i = 0; i < count; ++i) {
-      const auto partition = random.below(static_cast<std::uint64_t>(topics.partitions));
-      const std::string key = "k" + std::to_string(random.below(static_cast<std::uint64_t>(keys)));
-      const std::string value = std::to_string(1 + random.below(9));
-      protocol::NewRecord record;
-      record.timestamp = protocol::no_timestamp;
-      record.key = SharedBytes::copy_of(std::string_view(key));
-      record.value = SharedBytes::copy_of(std::string_view(value));
-      producer.append(
-          {topics.input, topics.output.empty() ? static_cast<std::int32_t>(partition)
-                                               : client::partition_of_key(key, topics.partitions)},
-          std::move(record));
+      auto partition =
+          static_cast<std::int32_t>(random.below(static_cast<std::uint64_t>(topics.partitions)));
+      protocol::NewRecord record = draw_event(input, random, generator);
+      if (!topics.output.empty())
+        partition = client::partition_of_key(text_of(record.key), topics.partitions);
+      producer.append({topics.input, partition}, std::move(record));
     }
     outcome = co_await producer.flush();
     if (outcome.ok()) acknowledged += count;

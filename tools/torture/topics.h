@@ -21,11 +21,18 @@ struct TortureTopics {
   std::string output = {};  // empty: none. With one, each key's events go to one partition
 };
 
+struct TortureInput {
+  std::uint64_t seed = 1;
+  std::uint64_t keys = 20;
+  int events_per_second = 200;
+  // The events are then small and their keys uniform, so that the workers' writes fill the quota.
+  bool is_under_quota = false;
+};
+
 // Events for random keys, so many times a second, until `should_stop`; how many were acknowledged.
 client::Task<std::int64_t> produce_events(client::ClusterClient& cluster,
                                           asio::any_io_executor executor, TortureTopics topics,
-                                          int keys, int events_per_second, std::uint64_t seed,
-                                          const bool* should_stop);
+                                          TortureInput input, const bool* should_stop);
 // Whether the group has committed the end of every input partition; false too when nobody says so.
 asio::awaitable<bool> is_read_to_end(client::ClusterClient& cluster, TortureTopics topics,
                                      std::function<bool()> should_stop);
