@@ -1,5 +1,6 @@
 // What the codec costs: a Produce request and a Fetch response of 1 MiB decoded and encoded, beside
 // the checksum of the same bytes; and the records of one uncompressed batch, one after another.
+// Then small and large batches of generated records in each codec.
 // usage: codec_bench [FILE]   also writes that batch to FILE, for RecordIteration.java
 #include <algorithm>
 #include <chrono>
@@ -12,6 +13,7 @@
 #include "protocol/messages/produce.h"
 #include "protocol/records/record_batch.h"
 #include "protocol/records/record_iterator.h"
+#include "tools/simulation/record_generator.h"
 
 namespace fencepost::protocol {
 namespace {
@@ -117,6 +119,23 @@ void measure_records(const char* file) {
   std::printf("%-52s %10.1f ns a record\n", "RecordBatchView::records()", 1000 * built / count);
 }
 
+void measure_codecs() {
+  simulation::RecordGenerator generator(1);
+  for (const std::size_t count : {5U, 500U}) {
+    std::vector<NewRecord> records(count);
+    for (NewRecord& record : records) record = to_new_record(generator.next());
+    for (int id = 0; const auto codec = compression_of(id); ++id) {
+      SharedBytes bytes;
+      const double build =
+          least_microseconds([&] { bytes = build_batch({.compression = *codec}, records); });
+      const double read =
+          least_microseconds([&] { CHECK(RecordBatchView::open(bytes)->count_records().ok()); });
+      std::printf("%3zu generated records, %-6s %7zu bytes %8.1f us to build %7.1f us to read\n",
+                  count, std::string(to_string(*codec)).c_str(), bytes.size(), build, read);
+    }
+  }
+}
+
 }  // namespace
 }  // namespace fencepost::protocol
 
@@ -125,4 +144,5 @@ int main(int argument_count, char** arguments) {
   measure_message("Produce request, 64 partitions: decode and encode", produce_request(64));
   measure_message("Fetch response, 64 partitions: decode and encode", fetch_response(64));
   measure_records(argument_count > 1 ? arguments[1] : nullptr);
+  measure_codecs();
 }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "tools/simulation/record_generator.h"
+
 namespace fencepost::tools {
 
 namespace {
@@ -94,8 +96,9 @@ Measurements::Measurements(ClusterCommand& command, Workload workload)
       membership_(*group_cluster_, membership_options(workload_), {}) {}
 
 std::unique_ptr<client::TransactionalProducer> Measurements::make_producer(
-    std::string transactional_id, client::ClusterClient& cluster) {
+    std::string transactional_id, client::ClusterClient& cluster, protocol::CompressionType codec) {
   client::TransactionalProducerOptions options;
+  options.pipeline.compression = codec;
   if (!transactional_id.empty()) options.transactional_id = std::move(transactional_id);
   return std::make_unique<client::TransactionalProducer>(command_.io().get_executor(), cluster,
                                                          std::move(options));
@@ -157,14 +160,32 @@ Task<Measured> Measurements::plain(std::int64_t records, std::size_t bytes) {
   const SharedBytes value = value_of(bytes);
   std::vector<protocol::NewRecord> made;
   for (std::int64_t i = 0; i < records; ++i) made.push_back(record_of(i, value));
-  const Instant start = command_.clock().now();
-  for (std::int64_t i = 0; i < records; ++i) {
-    plain_->append(output_, std::move(made[static_cast<std::size_t>(i)]));
-    if (!plain_->has_room()) co_await plain_->wait_for_room();
-  }
-  ProducerOutcome outcome = co_await plain_->flush();
+  return send_all(plain_.get(), std::move(made));
+}
+
+Task<Measured> Measurements::generated(protocol::CompressionType codec, std::int64_t records,
+                                       std::size_t bytes_max) {
+  simulation::RecordGenerator generator(1, {.value_bytes_max = bytes_max});
+  std::vector<protocol::NewRecord> made;
+  while (std::ssize(made) < records) made.push_back(to_new_record(generator.next()));
+  const auto producer = make_producer("", command_.cluster(), codec);
+  const ProducerOutcome outcome = co_await producer->init();
   if (!outcome.ok()) co_return failed(outcome.text);
-  co_return Measured{command_.clock().now() - start, 0, records};
+  Result<Measured> measured = co_await send_all(producer.get(), std::move(made));
+  co_await producer->shut_down();
+  co_return measured;
+}
+
+Task<Measured> Measurements::send_all(client::TransactionalProducer* producer,
+                                      std::vector<protocol::NewRecord> records) {
+  const Instant start = command_.clock().now();
+  for (protocol::NewRecord& record : records) {
+    producer->append(output_, std::move(record));
+    if (!producer->has_room()) co_await producer->wait_for_room();
+  }
+  ProducerOutcome outcome = co_await producer->flush();
+  if (!outcome.ok()) co_return failed(outcome.text);
+  co_return Measured{command_.clock().now() - start, 0, std::ssize(records)};
 }
 
 Task<Measured> Measurements::serial(std::int64_t records, std::size_t bytes) {

@@ -57,6 +57,9 @@ class Measurements {
   client::Task<Measured> one_at_a_time(std::int64_t records, std::size_t bytes);
   // All records at once through the idempotent producer.
   client::Task<Measured> plain(std::int64_t records, std::size_t bytes);
+  // The same with generated records, whose values have up to `bytes_max`.
+  client::Task<Measured> generated(protocol::CompressionType codec, std::int64_t records,
+                                   std::size_t bytes_max);
   // One transaction with an offset for each, one at a time.
   client::Task<Measured> serial(std::int64_t records, std::size_t bytes);
   // All at once through group commit; cap 0: none.
@@ -68,8 +71,11 @@ class Measurements {
   client::Task<Latencies> latency(std::int64_t records, std::size_t bytes);
 
  private:
-  std::unique_ptr<client::TransactionalProducer> make_producer(std::string transactional_id,
-                                                               client::ClusterClient& cluster);
+  std::unique_ptr<client::TransactionalProducer> make_producer(
+      std::string transactional_id, client::ClusterClient& cluster,
+      protocol::CompressionType codec = protocol::CompressionType::none);
+  client::Task<Measured> send_all(client::TransactionalProducer* producer,
+                                  std::vector<protocol::NewRecord> records);
   std::unique_ptr<fencing::SnapshotWriter> make_writer(std::size_t cap);
 
   ClusterCommand& command_;

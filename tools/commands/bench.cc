@@ -69,6 +69,16 @@ asio::awaitable<std::string> measure(Measurements* measurements, std::string lin
                           milliseconds_of(latency->median) * 1000,
                           milliseconds_of(latency->percentile_99) * 1000);
   }
+  if (mode == "generated") {
+    std::string name;
+    std::int64_t records = 0;
+    std::size_t bytes_max = 0;
+    words >> name >> records >> bytes_max;
+    const std::optional<protocol::CompressionType> codec = protocol::parse_compression(name);
+    if (!codec) co_return std::string(R"({"error": "no such codec"})");
+    Result<Measured> generated = co_await measurements->generated(*codec, records, bytes_max);
+    co_return answer_of(generated);
+  }
   std::size_t cap = 0;
   std::int64_t records = 0;
   std::size_t bytes = 0;

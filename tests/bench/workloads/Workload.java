@@ -31,7 +31,7 @@ public class Workload {
       if (seen == 0) begin = System.nanoTime();
       seen += records.count();
       if (producer == null) {
-        for (var it : records) bytes += it.value().length;
+        for (var it : records) bytes += it.value() == null ? 0 : it.value().length;
         continue;
       }
       producer.beginTransaction();
@@ -40,6 +40,7 @@ public class Workload {
       producer.commitTransaction();
     }
     System.out.println((System.nanoTime() - begin) / 1e6);
-    System.exit(producer != null || bytes == 100 * count ? 0 : 1);
+    long expected = Long.parseLong(System.getenv().getOrDefault("VALUE_BYTES", "" + 100 * count));
+    System.exit(producer != null || bytes == expected ? 0 : 1);
   }
 }

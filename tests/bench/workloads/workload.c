@@ -95,6 +95,8 @@ int main(int argc, char** argv) {
     if (producer && taken) commit(producer, consumer);
     seen += taken;
   }
-  if (!producer && bytes != 100 * count) fail("the values have the wrong size");
+  const char* expected = getenv("VALUE_BYTES");
+  if (!producer && bytes != (expected ? atol(expected) : 100 * count))
+    fail("the values have the wrong size");
   printf("%.3f\n", now_ms() - begin);
 }

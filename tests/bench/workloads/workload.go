@@ -59,7 +59,11 @@ func main() {
 			seen += fetches.NumRecords()
 		}
 	}
-	if !relays && bytes != 100*count {
+	expected, err := strconv.Atoi(os.Getenv("VALUE_BYTES"))
+	if err != nil {
+		expected = 100 * count
+	}
+	if !relays && bytes != expected {
 		log.Fatal("the values have the wrong size")
 	}
 	fmt.Printf("%.3f\n", time.Since(begin).Seconds()*1000)
