@@ -23,7 +23,7 @@ class Configuration {
  public:
   // Errors: invalid_argument for an unknown key, with the nearest known one, or a value that cannot
   // be. The text never holds the value of a secret. Nothing is set then. Settings of Kafka's
-  // clients that have no effect here are accepted. client/REFERENCE.md lists the keys.
+  // clients that have no effect here are accepted. client/SETTINGS.md lists the keys.
   Result<void> set(std::string_view name, std::string_view value);
   // "name=value"
   Result<void> set(std::string_view assignment);
@@ -53,9 +53,8 @@ class Configuration {
   const Settings& settings() const { return settings_; }
 
  private:
-  // `source` is put in front of the line number in errors.
-  Result<void> add_properties(std::string_view text, const std::string& source);
-  void update_bootstrap();
+  // Updates bootstrap_, and returns the result of the change.
+  Result<void> after_change(Result<void> changed);
 
   std::vector<Address> bootstrap_;
   Settings settings_;

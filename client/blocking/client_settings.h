@@ -7,16 +7,10 @@
 #include <vector>
 
 #include "client/client_options.h"
-#include "client/consumer/fetcher.h"
-#include "client/group_membership.h"
+#include "client/settings/readers.h"
 #include "client/status.h"
-#include "client/tcp_transport.h"
-#include "client/transactional_producer.h"
 
 namespace fencepost::client {
-
-enum class ClientRole { producer, consumer, session };
-enum class OffsetReset { earliest, latest, none };
 
 struct SenderSettings {
   TransactionalProducerOptions producer;

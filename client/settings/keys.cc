@@ -2,13 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdint>
-#include <optional>
-#include <string>
 #include <vector>
 
 #include "client/network/address.h"
-#include "client/settings/ignored_keys.h"
 #include "client/settings/text_file.h"
 #include "protocol/base/nearest.h"
 #include "protocol/base/text.h"
@@ -17,111 +13,14 @@ namespace fencepost::client {
 
 namespace {
 
-enum class ValueKind {
-  text,
-  addresses,
-  timeout,
-  timeout_or_zero,
-  timeout_or_off,
-  bytes,
-  fraction,
-  boolean,
-  compression,
-  security_protocol,
-  mechanism,
-  identification
-};
-
-struct SettingKey {
-  std::string_view name;
-  ValueKind kind = ValueKind::text;
-};
-
-// A near miss of one of these is an error even in a property file.
-constexpr std::array basic_keys{
-    SettingKey{"batch.size", ValueKind::bytes},
-    SettingKey{"bootstrap.servers", ValueKind::addresses},
-    SettingKey{"buffer.memory", ValueKind::bytes},
-    SettingKey{"client.id"},
-    SettingKey{"compression.codec", ValueKind::compression},
-    SettingKey{"compression.type", ValueKind::compression},
-    SettingKey{"delivery.timeout.ms", ValueKind::timeout_or_zero},
-    SettingKey{"message.timeout.ms", ValueKind::timeout_or_zero},
-    SettingKey{"metadata.broker.list", ValueKind::addresses},
-    SettingKey{"request.timeout.ms", ValueKind::timeout},
-    SettingKey{"sasl.jaas.config"},
-    SettingKey{"sasl.mechanism", ValueKind::mechanism},
-    SettingKey{"sasl.mechanisms", ValueKind::mechanism},
-    SettingKey{"sasl.password"},
-    SettingKey{"sasl.username"},
-    SettingKey{"security.protocol", ValueKind::security_protocol},
-    SettingKey{"socket.timeout.ms", ValueKind::timeout},
-    SettingKey{"ssl.ca.location"},
-    SettingKey{"ssl.ca.pem"},
-    SettingKey{"ssl.certificate.location"},
-    SettingKey{"ssl.certificate.pem"},
-    SettingKey{"ssl.endpoint.identification.algorithm", ValueKind::identification},
-    SettingKey{"ssl.key.location"},
-    SettingKey{"ssl.key.password"},
-    SettingKey{"ssl.key.pem"},
-    SettingKey{"ssl.keystore.certificate.chain"},
-    SettingKey{"ssl.keystore.key"},
-    SettingKey{"ssl.keystore.location"},
-    SettingKey{"ssl.keystore.type"},
-    SettingKey{"ssl.truststore.certificates"},
-    SettingKey{"ssl.truststore.location"},
-    SettingKey{"ssl.truststore.type"},
-    SettingKey{"transaction.timeout.ms", ValueKind::timeout},
-    SettingKey{"transaction.two.phase.commit.enable", ValueKind::boolean},
-    SettingKey{"transactional.id"},
-};
-
-// Working files often misspell these, because Java ignores unknown keys.
-constexpr std::array further_keys{
-    SettingKey{"config.providers"},
-    SettingKey{"connections.max.idle.ms", ValueKind::timeout_or_off},
-    SettingKey{"enable.sasl.oauthbearer.unsecure.jwt", ValueKind::boolean},
-    SettingKey{"enable.ssl.certificate.verification", ValueKind::boolean},
-    SettingKey{"https.ca.location"},
-    SettingKey{"https.ca.pem"},
-    SettingKey{"java.security.auth.login.config"},
-    SettingKey{"metadata.cluster.check.enable", ValueKind::boolean},
-    SettingKey{"sasl.kerberos.keytab"},
-    SettingKey{"sasl.kerberos.principal"},
-    SettingKey{"sasl.kerberos.service.name"},
-    SettingKey{"sasl.login.callback.handler.class"},
-    SettingKey{"sasl.login.connect.timeout.ms", ValueKind::timeout},
-    SettingKey{"sasl.login.read.timeout.ms", ValueKind::timeout},
-    SettingKey{"sasl.login.refresh.window.factor", ValueKind::fraction},
-    SettingKey{"sasl.oauthbearer.assertion.file"},
-    SettingKey{"sasl.oauthbearer.assertion.private.key.file"},
-    SettingKey{"sasl.oauthbearer.client.credentials.client.id"},
-    SettingKey{"sasl.oauthbearer.client.credentials.client.secret"},
-    SettingKey{"sasl.oauthbearer.client.id"},
-    SettingKey{"sasl.oauthbearer.client.secret"},
-    SettingKey{"sasl.oauthbearer.config"},
-    SettingKey{"sasl.oauthbearer.extensions"},
-    SettingKey{"sasl.oauthbearer.grant.type"},
-    SettingKey{"sasl.oauthbearer.header.urlencode", ValueKind::boolean},
-    SettingKey{"sasl.oauthbearer.metadata.authentication.type"},
-    SettingKey{"sasl.oauthbearer.scope"},
-    SettingKey{"sasl.oauthbearer.token.command"},
-    SettingKey{"sasl.oauthbearer.token.endpoint.url"},
-    SettingKey{"socket.keepalive.enable", ValueKind::boolean},
-    SettingKey{"ssl.cipher.suites"},
-    SettingKey{"ssl.crl.location"},
-    SettingKey{"ssl.curves.list"},
-    SettingKey{"ssl.enabled.protocols"},
-    SettingKey{"ssl.keystore.password"},
-    SettingKey{"ssl.sigalgs.list"},
-    SettingKey{"ssl.truststore.password"},
-};
-
-constexpr auto used_keys = [] {
-  std::array<SettingKey, basic_keys.size() + further_keys.size()> all;
-  std::ranges::copy(further_keys, std::ranges::copy(basic_keys, all.begin()).out);
-  return all;
-}();
+bool lists_word(std::string_view words, std::string_view word) {
+  while (!words.empty()) {
+    const std::string_view first = words.substr(0, words.find(' '));
+    if (first == word) return true;
+    words.remove_prefix(std::min(first.size() + 1, words.size()));
+  }
+  return false;
+}
 
 bool is_misspelling(std::string_view name, std::string_view key) {
   constexpr std::size_t edits_max = 3;
@@ -131,75 +30,84 @@ bool is_misspelling(std::string_view name, std::string_view key) {
   return edit_distance(name, key) <= edits_max;
 }
 
-// Describes the accepted values; empty if `value` is one of them.
-std::string_view expected_value(ValueKind kind, std::string_view value) {
-  const auto is_among = [word = lower_case(value)](std::initializer_list<std::string_view> words) {
-    return std::ranges::find(words, word) != words.end();
-  };
-  switch (kind) {
-    case ValueKind::security_protocol:
-      if (is_among({"plaintext", "ssl", "sasl_plaintext", "sasl_ssl"})) return {};
-      return "PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL";
-    case ValueKind::mechanism:
-      // The last two are refused only when the security protocol selects SASL.
-      if (is_among(
-              {"plain", "scram-sha-256", "scram-sha-512", "oauthbearer", "gssapi", "aws_msk_iam"}))
-        return {};
-      return "PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER";
-    case ValueKind::identification:
-      return is_among({"https", "none"}) ? "" : "https, or empty for none";
-    case ValueKind::timeout:
-      return parse_number<int>(value) > 0 ? "" : "a positive number of milliseconds";
-    case ValueKind::timeout_or_zero:
-      return parse_number<int>(value) >= 0 ? "" : "a number of milliseconds";
-    case ValueKind::timeout_or_off:
-      return parse_number<std::int64_t>(value) ? "" : "a number of milliseconds";
-    case ValueKind::bytes:
-      return parse_number<std::int64_t>(value) >= 0 ? "" : "a number of bytes";
-    case ValueKind::fraction: {
-      const double number = parse_number<double>(value).value_or(0);
-      return number >= 0.5 && number <= 1 ? "" : "between 0.5 and 1.0";
-    }
-    case ValueKind::boolean:
-      return is_among({"true", "t", "1", "false", "f", "0"}) ? "" : "true or false";
-    case ValueKind::compression:
-      if (is_among({"none", "gzip", "snappy", "lz4", "zstd", "inherit"})) return {};
-      return "none, gzip, snappy, lz4 or zstd";
-    case ValueKind::text:
-    case ValueKind::addresses:
-      return {};
-  }
-  return {};
-}
-
 }  // namespace
 
-KeyUse use_of_key(std::string_view name) {
-  if (std::ranges::count(used_keys, name, &SettingKey::name) > 0 ||
-      name.starts_with("config.providers."))
-    return KeyUse::used;
-  if (is_ignored_key(name)) return KeyUse::ignored;
-  for (const SettingKey& key : basic_keys)
-    if (is_misspelling(name, key.name)) return KeyUse::misspelled;
-  return KeyUse::foreign;
+std::string_view to_string(ClientRole role) {
+  constexpr std::array names{"producer", "consumer", "session", "processor", "command"};
+  return names.at(static_cast<std::size_t>(role));
 }
 
-Error unknown_key(std::string_view name) {
-  std::vector<std::string_view> names(used_keys.size());
-  std::ranges::transform(used_keys, names.begin(), &SettingKey::name);
+std::string SettingKey::default_for(ClientRole role) const {
+  const std::vector<std::string> values = split_at(defaults, ' ');
+  const std::string prefix = std::string(to_string(role)) + "=";
+  for (const std::string& it : values)
+    if (it.starts_with(prefix)) return it.substr(prefix.size());
+  return has(role) ? values.front() : "";
+}
+
+const SettingKey* find_key(std::string_view name) {
+  if (name.starts_with("config.providers.")) name = "config.providers";
+  for (const SettingKey& key : setting_keys())
+    if (lists_word(key.names, name)) return &key;
+  return nullptr;
+}
+
+bool is_misspelled_key(std::string_view name) {
+  if (find_key(name) != nullptr) return false;
+  for (const SettingKey& key : setting_keys())
+    if (key.spelling == SettingKey::Spelling::guarded)
+      for (const std::string& it : split_at(key.names, ' '))
+        if (is_misspelling(name, it)) return true;
+  return false;
+}
+
+Error unknown_key(std::string_view name, ClientRole role) {
+  std::vector<std::string> known;
+  for (const SettingKey& key : setting_keys())
+    if (key.has(role) && key.type.kind != SettingType::Kind::unsupported)
+      for (std::string& it : split_at(key.names, ' ')) known.push_back(std::move(it));
+  const std::vector<std::string_view> names(known.begin(), known.end());
   return invalid_argument("unknown setting " + quoted_value(name) + did_you_mean(name, names));
 }
 
+std::string to_string(const SettingType& type) {
+  if (!type.description.empty()) return std::string(type.description);
+  if (type.kind != SettingType::Kind::number) return join(split_at(type.words, ' '), " or ");
+  return "a number from " + std::to_string(type.least) + " to " + std::to_string(type.most);
+}
+
 Result<void> check_setting(std::string_view name, std::string_view value) {
-  const auto key = std::ranges::find(used_keys, name, &SettingKey::name);
-  if (key == used_keys.end()) return {};
+  const SettingKey* key = find_key(name);
   // An empty value means the default, but must not turn encryption off.
-  if (value.empty() && key->kind != ValueKind::security_protocol) return {};
-  if (key->kind == ValueKind::addresses)
-    if (const auto addresses = parse_bootstrap_servers(value); !addresses) return addresses.error();
-  const std::string_view expected = expected_value(key->kind, value);
-  if (expected.empty()) return {};
-  return invalid_argument(std::string(name) + " has to be " + std::string(expected) + ", not " +
+  if (key == nullptr || (value.empty() && name != "security.protocol")) return {};
+  const SettingType& type = key->type;
+  switch (type.kind) {
+    case SettingType::Kind::text:
+    case SettingType::Kind::ignored:
+      return {};
+    case SettingType::Kind::addresses:
+      if (const auto addresses = parse_bootstrap_servers(value); !addresses)
+        return addresses.error();
+      return {};
+    case SettingType::Kind::number:
+      if (const auto it = parse_number<std::int64_t>(value); it >= type.least && it <= type.most)
+        return {};
+      break;
+    case SettingType::Kind::fraction:
+      if (const auto it = parse_number<double>(value); it >= 0.5 && it <= 1.0) return {};
+      break;
+    case SettingType::Kind::choice:
+      if (lists_word(type.words, lower_case(value))) return {};
+      break;
+    case SettingType::Kind::unsupported: {
+      const bool is_class = name.ends_with(".class") || name.ends_with("serializer");
+      const std::string word = lower_case(is_class ? value.substr(value.rfind('.') + 1) : value);
+      if (lists_word(type.words, word)) return {};
+      return invalid_argument(std::string(name) + "=" + quoted_value(value) +
+                              " is not supported: " + std::string(key->meaning));
+    }
+  }
+  return invalid_argument(std::string(name) + " has to be " + to_string(type) + ", not " +
                           quoted_value(value));
 }
 

@@ -1,23 +1,66 @@
-// The names of client settings and the values that each accepts. To add a setting, add it to the
-// table in keys.cc and to client/REFERENCE.md, and read it where it takes effect.
+// The one table of client settings. To add a setting, add a row in key_table.cc, read it where it
+// takes effect, and regenerate client/SETTINGS.md as CONTRIBUTING.md describes.
 #pragma once
 
+#include <cstdint>
+#include <span>
+#include <string>
 #include <string_view>
 
 #include "protocol/base/result.h"
 
 namespace fencepost::client {
 
-enum class KeyUse {
-  used,
-  ignored,     // a setting of Java's client or librdkafka that has no effect here
-  misspelled,  // within three edits of a basic key, such as security.protocol
-  foreign,     // anything else, such as a setting of a serializer
+// `command` is Configuration, through which the fencepost commands read their settings.
+enum class ClientRole { producer, consumer, session, processor, command };
+
+std::string_view to_string(ClientRole role);
+constexpr unsigned role_bit(ClientRole role) {
+  return 1U << static_cast<unsigned>(role);
+}
+
+struct SettingType {
+  enum class Kind { text, addresses, number, fraction, choice, unsupported, ignored };
+
+  Kind kind = Kind::text;
+  // The accepted words, in lower case and separated by blanks. For an unsupported setting, these
+  // are the values that ask for what the client does anyway.
+  std::string_view words = {};
+  std::string_view description = {};  // default: made from the words or the range
+  std::int64_t least = 0;
+  std::int64_t most = INT32_MAX;
 };
 
-KeyUse use_of_key(std::string_view name);
-// The error for an unknown key, with the nearest known one.
-Error unknown_key(std::string_view name);
+struct SettingKey {
+  enum class Spelling {
+    plain,
+    guarded,    // a near miss is an error even in a property file
+    exclusive,  // outside a file, the other roles refuse it as unknown
+  };
+
+  // The name and its aliases, separated by blanks. An unsupported or ignored row lists many keys.
+  std::string_view names;
+  SettingType type;
+  std::string_view defaults;  // such as "500 session=100000"
+  unsigned roles = 0;         // of role_bit()
+  std::string_view meaning = {};
+  Spelling spelling = Spelling::plain;
+
+  [[nodiscard]] std::string_view name() const { return names.substr(0, names.find(' ')); }
+  [[nodiscard]] bool has(ClientRole role) const { return (roles & role_bit(role)) != 0; }
+  // A role that does not read the key has a default only if the row names that role.
+  [[nodiscard]] std::string default_for(ClientRole role) const;
+};
+
+std::span<const SettingKey> setting_keys();
+// Finds the row of a name or an alias; nullptr if there is none.
+const SettingKey* find_key(std::string_view name);
+// Whether an unknown name is within three edits of a guarded one.
+bool is_misspelled_key(std::string_view name);
+// The error for an unknown key, with the nearest one that the role reads.
+Error unknown_key(std::string_view name, ClientRole role);
+// Describes the accepted values, such as "a number from 1 to 5"; empty for free text.
+std::string to_string(const SettingType& type);
 // Error invalid_argument says what the key accepts. It never quotes a secret.
 Result<void> check_setting(std::string_view name, std::string_view value);
 

@@ -59,13 +59,11 @@ Result<TokenFetch> read_endpoint(SettingReader& reader, const JaasEntry& jaas,
                                  const std::string& url) {
   TokenEndpoint endpoint;
   endpoint.url = url;
-  endpoint.client_id = first_given(
-      {reader.text({"sasl.oauthbearer.client.id", "sasl.oauthbearer.client.credentials.client.id"}),
-       jaas.option("clientId"), jaas.option("oauth.client.id")});
+  endpoint.client_id = first_given({reader.text({"sasl.oauthbearer.client.id"}),
+                                    jaas.option("clientId"), jaas.option("oauth.client.id")});
   endpoint.client_secret =
-      first_given({reader.text({"sasl.oauthbearer.client.secret",
-                                "sasl.oauthbearer.client.credentials.client.secret"}),
-                   jaas.option("clientSecret"), jaas.option("oauth.client.secret")});
+      first_given({reader.text({"sasl.oauthbearer.client.secret"}), jaas.option("clientSecret"),
+                   jaas.option("oauth.client.secret")});
   if (endpoint.client_id.empty() || endpoint.client_secret.empty())
     return invalid_argument(
         "the token endpoint needs sasl.oauthbearer.client.id and sasl.oauthbearer.client.secret, "
@@ -73,11 +71,9 @@ Result<TokenFetch> read_endpoint(SettingReader& reader, const JaasEntry& jaas,
   endpoint.scope = first_given(
       {reader.text({"sasl.oauthbearer.scope"}), jaas.option("scope"), jaas.option("oauth.scope")});
   endpoint.audience = jaas.option("oauth.audience");
-  endpoint.encodes_credentials = reader.boolean("sasl.oauthbearer.header.urlencode", false);
-  if (const auto timeout = reader.number({"sasl.login.connect.timeout.ms"}))
-    endpoint.connect_timeout = milliseconds(*timeout);
-  if (const auto timeout = reader.number({"sasl.login.read.timeout.ms"}))
-    endpoint.read_timeout = milliseconds(*timeout);
+  endpoint.encodes_credentials = reader.boolean("sasl.oauthbearer.header.urlencode");
+  reader.read("sasl.login.connect.timeout.ms", endpoint.connect_timeout);
+  reader.read("sasl.login.read.timeout.ms", endpoint.read_timeout);
   if (lower_case(url).starts_with("https:")) {
     TlsSettings tls = reader.take(read_endpoint_tls(reader, jaas));
     endpoint.tls = std::move(tls.context);
@@ -93,7 +89,7 @@ TokenFetch read_unsecured_token(SettingReader& reader, const JaasEntry& jaas) {
   for (const auto& [name, value] : options_under(jaas.options, "unsecuredLoginListClaim_"))
     if (!value.empty()) lists[name] = split_at(value.substr(1), value.front());
   std::string lifetime = jaas.option("unsecuredLoginLifetimeSeconds");
-  if (reader.boolean("enable.sasl.oauthbearer.unsecure.jwt", false)) {
+  if (reader.boolean("enable.sasl.oauthbearer.unsecure.jwt")) {
     OptionMap config = parse_assignments(reader.text({"sasl.oauthbearer.config"}), ' ');
     if (config.contains("principal"))
       claims[first_given({config["principalClaimName"], "sub"})] = config["principal"];

@@ -10,9 +10,9 @@ namespace fencepost::client {
 namespace {
 
 bool has_own_credentials(SettingReader& reader) {
-  const std::string secret = reader.text(
-      {"sasl.password", "sasl.oauthbearer.token.command", "sasl.oauthbearer.config",
-       "sasl.oauthbearer.client.secret", "sasl.oauthbearer.client.credentials.client.secret"});
+  const std::string secret =
+      reader.text({"sasl.password", "sasl.oauthbearer.token.command", "sasl.oauthbearer.config",
+                   "sasl.oauthbearer.client.secret"});
   return !secret.empty() ||
          reader.text({"sasl.oauthbearer.token.endpoint.url"}).starts_with("file:");
 }
@@ -60,7 +60,7 @@ Result<void> check_mechanism(const std::string& mechanism) {
 Result<SaslOptions> read_sasl_settings(const Settings& settings) {
   SettingReader reader(settings);
   SaslOptions sasl;
-  sasl.mechanism = upper_case(reader.text({"sasl.mechanisms", "sasl.mechanism"}));
+  sasl.mechanism = upper_case(reader.text({"sasl.mechanism"}));
   const Setting jaas_line = reader.last_of({"sasl.jaas.config"});
   const JaasEntry jaas = reader.take(read_jaas_entry(reader, jaas_line));
   if (sasl.mechanism.empty()) sasl.mechanism = default_mechanism(reader, jaas);

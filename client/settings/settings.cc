@@ -1,10 +1,55 @@
 #include "client/settings/settings.h"
 
-#include "client/settings/keys.h"
+#include "client/settings/properties.h"
 #include "client/settings/providers.h"
+#include "client/settings/text_file.h"
 #include "protocol/base/text.h"
 
 namespace fencepost::client {
+
+Result<void> Settings::set(std::string_view name, std::string_view value, ClientRole role) {
+  const SettingKey* key = find_key(name);
+  if (key == nullptr || (key->spelling == SettingKey::Spelling::exclusive && !key->has(role)))
+    return unknown_key(name, role);
+  // Other keys are checked when they are read. A variable's provider may be declared later.
+  if (key->has(ClientRole::command) && value.find("${") == std::string_view::npos)
+    if (Result<void> checked = check_setting(name, value); !checked) return checked;
+  put(std::string(name), std::string(value));
+  return {};
+}
+
+Result<void> Settings::set(std::string_view assignment, ClientRole role) {
+  const std::size_t equals = assignment.find('=');
+  if (equals == std::string_view::npos)
+    return invalid_argument("'" + std::string(assignment) + "' is not of the form name=value");
+  return set(trimmed(assignment.substr(0, equals)), trimmed(assignment.substr(equals + 1)), role);
+}
+
+Result<void> Settings::read_properties(std::string_view text, const std::string& source) {
+  Result<std::vector<Property>> properties = parse_properties(text);
+  if (!properties) return invalid_argument(source + properties.error().text);
+  for (const Property& property : *properties) {
+    const std::string origin = source + "line " + std::to_string(property.line) + ": ";
+    if (is_misspelled_key(property.name))
+      return invalid_argument(origin + unknown_key(property.name, ClientRole::command).text);
+    put(property.name, property.value, origin);
+  }
+  return {};
+}
+
+Result<void> Settings::read_file(const std::string& path) {
+  Result<std::string> text = read_setting_file(path, "property file");
+  if (!text) return text.error();
+  return read_properties(*text, path + ", ");
+}
+
+Result<void> Settings::load(const std::string& path, const std::vector<std::string>& assignments,
+                            ClientRole role) {
+  Result<void> loaded = path.empty() ? Result<void>() : read_file(path);
+  for (const std::string& it : assignments)
+    if (loaded) loaded = set(it, role);
+  return loaded;
+}
 
 void Settings::put(const std::string& name, std::string value, std::string origin) {
   by_name_[name] = {name, std::move(value), std::move(origin), ++count_};
@@ -15,35 +60,98 @@ const Setting* Settings::find(std::string_view name) const {
   return found == by_name_.end() ? nullptr : &found->second;
 }
 
-Setting SettingReader::last_of(Names names) {
+const Setting* SettingReader::find_last(Names names) const {
   const auto rank = [](const Setting& it) { return std::pair(!it.value.empty(), it.order); };
   const Setting* last = nullptr;
   for (const std::string_view name : names) {
-    const Setting* setting = settings_.find(name);
-    if (setting != nullptr && (last == nullptr || rank(*setting) > rank(*last))) last = setting;
+    const SettingKey* key = find_key(name);
+    CHECK(key != nullptr);
+    if (!key->has(role_)) continue;
+    for (const std::string& alias : split_at(key->names, ' ')) {
+      const Setting* setting = settings_.find(alias);
+      if (setting != nullptr && (last == nullptr || rank(*setting) > rank(*last))) last = setting;
+    }
   }
-  if (last == nullptr) return {};
-  Result<std::string> value = expand_variables(last->value, settings_);
+  return last;
+}
+
+Setting SettingReader::resolve(const Setting& setting) {
+  const SettingKey& key = *find_key(setting.name);
+  const bool is_basic = key.has(ClientRole::command);
+  // Expanding these would change the group or the transactional ids of a deployed Processor.
+  const bool is_literal = role_ == ClientRole::processor && !is_basic && setting.origin.empty();
+  Result<std::string> value =
+      is_literal ? setting.value : expand_variables(setting.value, settings_);
   // The id is only a label. Java sends it with its unresolved variables too.
-  if (!value && last->name == "client.id") return *last;
-  if (!value) {
-    fail({value.error().kind, last->origin + last->name + ": " + value.error().text});
-    return {};
-  }
-  if (const Result<void> checked = check_setting(last->name, *value); !checked) {
-    fail(invalid_argument(last->origin + checked.error().text));
-    return {};
-  }
-  return {last->name, std::move(*value), last->origin, last->order};
+  if (!value && setting.name == "client.id") return setting;
+  const Result<void> checked =
+      value ? check_setting(setting.name, *value)
+            : Error{value.error().kind, setting.name + ": " + value.error().text};
+  if (checked) return {setting.name, std::move(*value), setting.origin, setting.order};
+  Error error{checked.error().kind, setting.origin + checked.error().text};
+  // librdkafka's aliases take values that Java's names do not, such as -1.
+  if (key.type.kind == SettingType::Kind::unsupported || (!is_basic && setting.name != key.name()))
+    decline(std::move(error));
+  else
+    fail(std::move(error));
+  return {};
+}
+
+Setting SettingReader::last_of(Names names) {
+  const Setting* last = find_last(names);
+  return last == nullptr ? Setting() : resolve(*last);
+}
+
+bool SettingReader::is_set(std::string_view name) const {
+  const Setting* last = find_last({name});
+  return last != nullptr && !last->value.empty();
+}
+
+std::string SettingReader::text(Names names) {
+  const std::string value = last_of(names).value;
+  return value.empty() ? find_key(*names.begin())->default_for(role_) : value;
+}
+
+std::string SettingReader::word(std::string_view name) {
+  return lower_case(text({name}));
 }
 
 std::optional<std::int64_t> SettingReader::number(Names names) {
   return parse_number<std::int64_t>(text(names));
 }
 
-bool SettingReader::boolean(std::string_view name, bool fallback) {
-  const std::string value = lower_case(text({name}));
-  return value.empty() ? fallback : value.starts_with('t') || value == "1";
+bool SettingReader::boolean(std::string_view name) {
+  const std::string value = word(name);
+  return value.starts_with('t') || value == "1";
+}
+
+void SettingReader::require(std::string_view name) {
+  if (text({name}).empty())
+    fail(invalid_argument("the setting " + std::string(name) + " is required"));
+}
+
+void SettingReader::reject(std::string_view name, const std::string& expected) {
+  const Setting setting = last_of({name});
+  fail(invalid_argument(setting.origin + (setting.order == 0 ? std::string(name) : setting.name) +
+                        " has to be " + expected + ", not " + quoted_value(text({name}))));
+}
+
+void SettingReader::decline(Error error) {
+  if (role_ != ClientRole::processor) return fail(std::move(error));
+  warnings_.push_back(error.text + "; the setting is ignored");
+}
+
+void SettingReader::check_unread_keys() {
+  std::vector<std::string> unread;
+  for (const auto& [name, setting] : settings_.by_name_) {
+    const SettingKey* key = find_key(name);
+    if (key == nullptr || setting.value.empty()) continue;
+    if (key->has(role_) && key->type.kind == SettingType::Kind::unsupported) resolve(setting);
+    if (!key->has(role_) && lower_case(setting.value) != key->default_for(role_))
+      unread.push_back(name);
+  }
+  if (role_ == ClientRole::processor && !unread.empty())
+    warnings_.push_back("these settings have no effect on a Processor: " + join(unread, ", "));
 }
 
 void SettingReader::fail(Error error) {

@@ -10,8 +10,10 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
-#include "protocol/base/result.h"
+#include "client/settings/keys.h"
+#include "protocol/base/time.h"
 
 namespace fencepost::client {
 
@@ -24,11 +26,21 @@ struct Setting {
 
 class Settings {
  public:
+  // These four are described in client/configuration.h.
+  Result<void> set(std::string_view name, std::string_view value, ClientRole role);
+  Result<void> set(std::string_view assignment, ClientRole role);
+  Result<void> read_properties(std::string_view text, const std::string& source = {});
+  Result<void> read_file(const std::string& path);
+  // Reads the file, unless the path is empty, and then each "name=value".
+  Result<void> load(const std::string& path, const std::vector<std::string>& assignments,
+                    ClientRole role);
+
   void put(const std::string& name, std::string value, std::string origin = {});
   // Returns nullptr if the key was never set.
   [[nodiscard]] const Setting* find(std::string_view name) const;
 
  private:
+  friend class SettingReader;
   std::map<std::string, Setting, std::less<>> by_name_;
   std::size_t count_ = 0;
 };
@@ -39,13 +51,39 @@ class SettingReader {
  public:
   using Names = std::initializer_list<std::string_view>;
 
-  explicit SettingReader(const Settings& settings) : settings_(settings) {}
+  // A key that the role does not have reads as not set. Every name must be in the table, and
+  // includes its aliases.
+  explicit SettingReader(const Settings& settings, ClientRole role = ClientRole::command)
+      : settings_(settings), role_(role) {}
 
-  // Of keys that mean the same, the one set last. An empty value loses to any other.
+  // Of keys that replace each other, the one set last. An empty value loses to any other.
   Setting last_of(Names names);
-  std::string text(Names names) { return last_of(names).value; }
+  [[nodiscard]] bool is_set(std::string_view name) const;
+  // These return the table's default for a value that is empty or not set.
+  std::string text(Names names);
+  std::string word(std::string_view name);  // in lower case
   std::optional<std::int64_t> number(Names names);
-  bool boolean(std::string_view name, bool fallback);
+  bool boolean(std::string_view name);
+  // Stores a number, or milliseconds in a Duration. Returns false without a value or a default.
+  template <class T>
+  bool read(std::string_view name, T& target) {
+    const std::optional<std::int64_t> value = number({name});
+    if constexpr (std::is_same_v<T, Duration>)
+      target = value ? milliseconds(*value) : target;
+    else
+      target = value ? static_cast<T>(*value) : target;
+    return value.has_value();
+  }
+
+  // Fails if the key has no value.
+  void require(std::string_view name);
+  // Fails with "NAME has to be EXPECTED, not VALUE".
+  void reject(std::string_view name, const std::string& expected);
+  // For a setting that cannot be honoured. A Processor only warns, because configurations that have
+  // such settings are in use; the other roles fail.
+  void decline(Error error);
+  // Declines the unsupported settings. A Processor also warns of those that it does not read.
+  void check_unread_keys();
 
   // Unwraps a result, or records its error and returns an empty value.
   template <class T>
@@ -56,9 +94,16 @@ class SettingReader {
   }
   void fail(Error error);
   [[nodiscard]] const std::optional<Error>& error() const { return error_; }
+  [[nodiscard]] const std::vector<std::string>& warnings() const { return warnings_; }
+  [[nodiscard]] const Settings& settings() const { return settings_; }
 
  private:
+  [[nodiscard]] const Setting* find_last(Names names) const;
+  Setting resolve(const Setting& setting);
+
   const Settings& settings_;
+  ClientRole role_;
+  std::vector<std::string> warnings_;
   std::optional<Error> error_;
 };
 

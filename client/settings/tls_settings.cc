@@ -84,8 +84,7 @@ Result<std::string> read_authority_folder(const Setting& setting) {
 }
 
 Result<std::string> read_authorities(SettingReader& reader) {
-  const Setting store = reader.last_of(
-      {"ssl.ca.pem", "ssl.truststore.certificates", "ssl.ca.location", "ssl.truststore.location"});
+  const Setting store = reader.last_of({"ssl.truststore.certificates", "ssl.truststore.location"});
   if (store.value.empty() || (store.name == "ssl.ca.location" && store.value == "probe"))
     return std::string();
   std::error_code failure;
@@ -110,14 +109,14 @@ Result<ClientIdentity> read_identity_part(const Setting& store, const StoreAcces
 }
 
 Result<ClientIdentity> read_identity(SettingReader& reader, const std::string& authorities) {
-  const Setting chain = reader.last_of({"ssl.certificate.pem", "ssl.keystore.certificate.chain",
-                                        "ssl.certificate.location", "ssl.keystore.location"});
+  const Setting chain = reader.last_of(
+      {"ssl.keystore.certificate.chain", "ssl.certificate.location", "ssl.keystore.location"});
   if (chain.value.empty()) return ClientIdentity();
   if (chain.name == "ssl.keystore.location" &&
       upper_case(reader.text({"ssl.keystore.type"})) == "PKCS11")
     return invalid_argument("ssl.keystore.type PKCS11 is not supported; use JKS, PKCS12 or PEM");
-  const Setting key = reader.last_of(
-      {"ssl.key.pem", "ssl.keystore.key", "ssl.key.location", "ssl.keystore.location"});
+  const Setting key =
+      reader.last_of({"ssl.keystore.key", "ssl.key.location", "ssl.keystore.location"});
   const StoreAccess access{reader.text({"ssl.keystore.password"}),
                            reader.text({"ssl.key.password"}), true};
   Result<ClientIdentity> identity = read_identity_part(chain, access, authorities);
@@ -153,12 +152,10 @@ Result<TlsSettings> read_tls_settings(const Settings& settings) {
   context.cipher_suites = reader.text({"ssl.cipher.suites"});
   context.curves = reader.text({"ssl.curves.list"});
   context.signature_algorithms = reader.text({"ssl.sigalgs.list"});
-  if (const std::string versions = upper_case(reader.text({"ssl.enabled.protocols"}));
-      !versions.empty()) {
-    context.allows_tls_1_2 = versions.find("TLSV1.2") != std::string::npos;
-    context.allows_tls_1_3 = versions.find("TLSV1.3") != std::string::npos;
-  }
-  context.verifies_server = reader.boolean("enable.ssl.certificate.verification", true);
+  const std::string versions = upper_case(reader.text({"ssl.enabled.protocols"}));
+  context.allows_tls_1_2 = versions.find("TLSV1.2") != std::string::npos;
+  context.allows_tls_1_3 = versions.find("TLSV1.3") != std::string::npos;
+  context.verifies_server = reader.boolean("enable.ssl.certificate.verification");
   const Setting identification = reader.last_of({"ssl.endpoint.identification.algorithm"});
   tls.verifies_host = identification.order == 0 || upper_case(identification.value) == "HTTPS";
   if (reader.error()) return *reader.error();

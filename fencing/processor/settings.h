@@ -16,7 +16,8 @@ struct ProcessorSettings {
   AsyncProcessorOptions processor;
 };
 
-// Reads the settings file and the key stores. Errors: invalid_argument, which names the key; io.
+// Reads the settings file and the key stores, and logs the settings that have no effect. Errors:
+// invalid_argument, which names the key; io.
 Result<ProcessorSettings> resolve_settings(const ProcessorOptions& options, Fold fold);
 Result<ProcessorSettings> resolve_settings(const ProcessorOptions& options, ContextFold fold,
                                            TimerCallback on_timer);
@@ -28,7 +29,7 @@ Result<void> resolve_steps(const ProcessorOptions& options, PartitionTaskOptions
 inline void add_protocol_settings(std::string_view protocol, std::vector<std::string>& settings) {
   settings.emplace_back("group.protocol=") += protocol == "consumer" ? "consumer" : "classic";
   settings.emplace_back("partition.assignment.strategy=") +=
-      protocol == "cooperative" ? "cooperative-sticky" : "range";
+      protocol == "cooperative" ? "cooperative-sticky" : "";
 }
 
 }  // namespace fencepost::fencing

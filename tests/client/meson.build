@@ -27,6 +27,11 @@ test('client', executable('client_test', files(
 ), override_options: unoptimised, link_with: [test_main, client_world],
   dependencies: [client, minibroker, certificates, simulated_cluster, catch2]))
 
+settings_page = executable('settings_page', 'settings_page.cc', override_options: unoptimised,
+  dependencies: [client])
+test('settings page', find_program('sh'),
+  args: ['-c', '"$0" | diff -u "$1" -', settings_page, files('../../client/SETTINGS.md')])
+
 test('client blocking', executable('blocking_test', files(
   'consumer_test.cc',
   'exactly_once_session_test.cc',

@@ -4,6 +4,7 @@
 #include "client/settings/jaas.h"
 #include "client/settings/text_file.h"
 #include "client/transactional_producer.h"
+#include "protocol/base/text.h"
 
 #include "tests/catch.h"
 
@@ -52,6 +53,24 @@ TEST_CASE("A wrong value stops only what uses it, and names its line", "[setting
   CHECK(configuration.producer().error().text ==
         "line 2: batch.size has to be a number of bytes, not 'many'");
   CHECK(configuration.bootstrap_servers().error().text.starts_with("line 3: 'a:b'"));
+}
+
+TEST_CASE("Each name has one row, whose defaults are valid", "[settings]") {
+  for (const SettingKey& key : setting_keys()) {
+    CAPTURE(key.names);
+    for (const std::string& name : split_at(key.names, ' ')) CHECK(find_key(name) == &key);
+    for (const std::string& it : split_at(key.defaults, ' '))
+      CHECK(check_setting(key.name(), it.substr(it.find('=') + 1)).ok());
+  }
+}
+
+TEST_CASE("A command ignores Kafka's keys of other roles, and refuses our own", "[settings]") {
+  Configuration configuration;
+  for (const char* setting : {"linger.ms=50", "max.in.flight=1000000", "acks=1"})
+    REQUIRE(configuration.set(setting).ok());
+  CHECK(configuration.producer()->pipeline.linger == Duration());
+  for (const char* setting : {"socks5.proxy=a:1", "time.mode=event", "topic.acks=1"})
+    CHECK_FALSE(configuration.set(setting).ok());
 }
 
 TEST_CASE("A file may hold near misses that Kafka's tools ignore", "[settings]") {

@@ -208,6 +208,33 @@ TEST_CASE("Client settings reach the producer and the first start", "[processor]
   CHECK(world.brokers().transactions().at(0).timeout == std::chrono::seconds(7));
 }
 
+TEST_CASE("A Processor names the settings that it does not honour, and runs", "[processor]") {
+  const Texts ignored{"acks=1",
+                      "transactional.id=t",
+                      "max.in.flight=1000000",
+                      "debug=all",
+                      "isolation.level=read_uncommitted",
+                      "client.rack=${env:RACK}",
+                      "topic.metadata.refresh.interval.ms=-1",
+                      "partition.assignment.strategy=x"};
+  ProcessorWorld world;
+  world.options.settings.emplace_back("group.protocol=consumer");
+  for (const std::string& it : ignored) world.options.settings.push_back(it);
+  world.produce_and_process({"a=1"});
+  CHECK(world.written() == Texts{"a=1"});
+  for (const std::string& it : ignored) CHECK(mentions(world.warnings, it.substr(0, it.find('='))));
+  CHECK(world.resolved().processor.task.fetcher.isolation_level ==
+        client::IsolationLevel::read_committed);
+}
+
+TEST_CASE("Aliases, and settings that a Processor fulfils, cause no warning", "[processor]") {
+  ProcessorWorld world;
+  for (const char* it : {"fetch.wait.max.ms=700", "acks=all", "enable.auto.commit=false"})
+    world.options.settings.emplace_back(it);
+  CHECK(world.resolved().processor.task.fetch_wait == milliseconds(700));
+  CHECK(world.warnings.empty());
+}
+
 TEST_CASE("A Processor does not fold its own snapshots", "[processor]") {
   ProcessorWorld world;
   world.options.input = "state";

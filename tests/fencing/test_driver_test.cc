@@ -209,11 +209,11 @@ TEST_CASE("Output with a negative timestamp makes its record bad", "[driver][bad
 
 TEST_CASE("A wrong time setting is named", "[driver][time]") {
   const auto [setting, text] = GENERATE(table<std::string, std::string>({
-      {"time.mode=events", "time.mode must be wall-clock or event, not 'events'"},
-      {"time.mode=wall-clock", "time.mode must be event to use the other time settings"},
-      {"time.grace.ms=-1", "time.grace.ms must be a number from 0 to"},
-      {"time.idle.ms=5s", "time.idle.ms must be a number from 0 to"},
-      {"time.confirm.records=0", "time.confirm.records must be a number from 1 to 100"},
+      {"time.mode=events", "time.mode has to be wall-clock or event, not 'events'"},
+      {"time.mode=wall-clock", "time.mode has to be event to use the other time settings"},
+      {"time.grace.ms=-1", "time.grace.ms has to be a number from 0 to"},
+      {"time.idle.ms=5s", "time.idle.ms has to be a number from 0 to"},
+      {"time.confirm.records=0", "time.confirm.records has to be a number from 1 to 100"},
   }));
   CHECK(Shop(order_options_with({setting})).advance_time(1).error().text.starts_with(text));
 }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <filesystem>
 #include <map>
 #include <memory>
 
@@ -74,16 +75,32 @@ Result<Duration> duration_of(const std::string& option, const std::string& text)
   return duration;
 }
 
-// A later setting wins: the flags over -X, and -X over the file. The file does not configure the
-// group member, because it is often shared with other consumers.
+// The file does not configure the group member, because it is often shared with other consumers.
+// Returns the settings that undo those keys, and names the ones that the file has.
+std::vector<std::string> undo_member_settings(const std::string& path) {
+  client::Settings file;
+  // A pipe can be read only once. The Processor reports a file that cannot be read.
+  std::error_code failure;
+  if (std::filesystem::is_regular_file(path, failure)) (void)file.read_file(path);
+  std::vector<std::string> settings;
+  for (const std::string key :
+       {"auto.offset.reset", "group.instance.id", "group.protocol", "max.poll.interval.ms",
+        "partition.assignment.strategy", "session.timeout.ms"}) {
+    const client::Setting* it = file.find(key);
+    if (it != nullptr && !it->value.empty())
+      say(it->origin + key + " is ignored in a file; pass it with -X");
+    settings.push_back(key + "=");
+  }
+  return settings;
+}
+
+// A later setting wins: the flags over -X, and -X over the file.
 Result<std::vector<std::string>> worker_settings(const WorkerCommandOptions& options) {
   const Result<Duration> session = scenario::parse_duration(options.session_timeout);
   const std::int64_t rebalance_ms =
       std::max<std::int64_t>(session ? to_milliseconds(*session) : 0, 60'000);
-  std::vector<std::string> settings{
-      "auto.offset.reset=",  "group.instance.id=",
-      "group.protocol=",     "partition.assignment.strategy=",
-      "session.timeout.ms=", "max.poll.interval.ms=" + std::to_string(rebalance_ms)};
+  std::vector<std::string> settings = undo_member_settings(options.cluster.property_file);
+  settings.push_back("max.poll.interval.ms=" + std::to_string(rebalance_ms));
   std::ranges::copy(settings_from_environment(), std::back_inserter(settings));
   settings.insert(settings.end(), options.cluster.settings.begin(), options.cluster.settings.end());
   for (const auto& [key, value] :

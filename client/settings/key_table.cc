@@ -1,0 +1,344 @@
+// One row for each setting: names, type, defaults, roles and meaning. client/SETTINGS.md is
+// generated from it.
+#include "client/settings/keys.h"
+
+namespace fencepost::client {
+
+namespace {
+namespace key_table {
+
+using Kind = SettingType::Kind;
+
+constexpr SettingType number(std::int64_t least, std::int64_t most = INT32_MAX) {
+  return {Kind::number, "", "", least, most};
+}
+constexpr SettingType choice(std::string_view words, std::string_view description = {}) {
+  return {Kind::choice, words, description};
+}
+constexpr SettingType only(std::string_view words) {
+  return {Kind::unsupported, words};
+}
+constexpr SettingType text;
+constexpr SettingType never = only("");
+constexpr SettingType boolean = choice("true t 1 false f 0", "true or false");
+constexpr SettingType positive = number(1);
+constexpr SettingType bytes{Kind::number, "", "a number of bytes", 0, INT64_MAX};
+constexpr SettingType duration{Kind::number, "", "a number of milliseconds"};
+constexpr SettingType timeout{Kind::number, "", "a positive number of milliseconds", 1};
+constexpr SettingType timeout_or_off{Kind::number, "", duration.description, INT64_MIN, INT64_MAX};
+
+constexpr unsigned processor = role_bit(ClientRole::processor);
+constexpr unsigned command = role_bit(ClientRole::command);
+constexpr unsigned senders = role_bit(ClientRole::producer) | role_bit(ClientRole::session);
+constexpr unsigned receivers = role_bit(ClientRole::consumer) | role_bit(ClientRole::session);
+constexpr unsigned writers = senders | processor;
+constexpr unsigned readers = receivers | processor;
+constexpr unsigned blocking = senders | receivers;
+constexpr unsigned libraries = blocking | processor;
+constexpr unsigned all = libraries | command;
+
+// Guard no further key: working files often misspell them, because Java ignores unknown keys.
+constexpr auto guarded = SettingKey::Spelling::guarded;
+constexpr auto exclusive = SettingKey::Spelling::exclusive;
+
+constexpr std::string_view kerberos = "Selects `GSSAPI` if there is no mechanism and no password";
+constexpr std::string_view token_source = "A [token source](REFERENCE.md#oauth)";
+constexpr std::string_view other_grant =
+    "Logins other than client credentials need a token command";
+// kcat's files may put it before a setting of librdkafka's topics.
+constexpr std::string_view without_prefix = "write the setting without the prefix 'topic.'";
+
+constexpr SettingKey rows[] = {
+    // Connections.
+    {"bootstrap.servers metadata.broker.list",
+     {Kind::addresses},
+     "",
+     all,
+     "As `--bootstrap`",
+     guarded},
+    {"client.id", text, "fencepost", all, "", guarded},
+    {"request.timeout.ms socket.timeout.ms", timeout, "30000", all,
+     "Also how long a Processor waits for a broker at the start", guarded},
+    {"socket.connection.setup.timeout.ms", timeout, "10000", blocking,
+     "Can only shorten the default"},
+    {"connections.max.idle.ms", timeout_or_off, "540000", all,
+     "An unused connection is closed after this time, and reopened on demand. 0 or -1 keeps it "
+     "open"},
+    {"socket.keepalive.enable", boolean, "false", all,
+     "TCP keepalive, with the system's intervals"},
+    {"metadata.cluster.check.enable", boolean, "true", all,
+     "See [the cluster id](REFERENCE.md#addresses-and-the-cluster-id)"},
+    {"metadata.max.age.ms topic.metadata.refresh.interval.ms", duration, "300000 processor=30000",
+     libraries, "How soon new partitions are noticed; at least 100 is used"},
+    {"socks5.proxy", text, "", libraries, "`HOST:PORT`, as `--proxy` of a command", exclusive},
+    {"config.providers", text, "", all, "See [config providers](REFERENCE.md#config-providers)"},
+    {"security.protocol",
+     choice("plaintext ssl sasl_plaintext sasl_ssl", "PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL"),
+     "PLAINTEXT", all, "", guarded},
+    // Producing.
+    {"transactional.id", text, "", senders | command,
+     "A session makes up a unique one; a fixed one for each instance lets a restart end the open "
+     "transaction at once",
+     guarded},
+    {"transaction.timeout.ms", timeout, "60000", writers | command, "", guarded},
+    {"transaction.two.phase.commit.enable", boolean, "false", senders | command,
+     "Needs a `transactional.id`, whose transactions then never time out (KIP-939). The brokers "
+     "need this setting and `unstable.api.versions.enable`",
+     guarded},
+    {"compression.type compression.codec",
+     choice("none gzip snappy lz4 zstd inherit", "none, gzip, snappy, lz4 or zstd"), "none",
+     writers | command, "", guarded},
+    {"delivery.timeout.ms message.timeout.ms", duration, "120000", writers | command,
+     "From the first attempt of a batch; 0 selects the maximum, about 24 days. One blocking call "
+     "waits at most twice this and four request timeouts",
+     guarded},
+    {"linger.ms queue.buffering.max.ms", duration, "5", senders,
+     "`flush()` and `commit()` do not wait for it"},
+    {"batch.size", bytes, "1000000", writers | command,
+     "A producer or session moves records without a key to another partition after this many bytes "
+     "if it is set, or else after 16384",
+     guarded},
+    {"buffer.memory", bytes, "33554432", senders | command, "", guarded},
+    {"queue.buffering.max.kbytes", positive, "", senders, "Replaces `buffer.memory`, in KiB"},
+    {"max.request.size message.max.bytes", positive, "", senders,
+     "Limits a record and a batch; by default `buffer.memory` does, up to 50 MiB"},
+    {"max.block.ms", duration, "60000", senders,
+     "A topic that does not exist is reported after 5 s"},
+    {"max.in.flight.requests.per.connection max.in.flight", number(1, 5), "5", senders},
+    // Groups and fetching.
+    {"group.id", text, "", readers, "`subscribe()`, commits, a session and a Processor need it"},
+    {"group.instance.id", text, "", readers, "Makes the member static"},
+    {"group.protocol", choice("classic consumer"), "classic", readers,
+     "`consumer` (KIP-848) needs Kafka 4.0"},
+    {"partition.assignment.strategy", text, "range", readers,
+     "`range` or `cooperative-sticky`; of a list, the first of these two. Java's class names work "
+     "too. Unsupported with `group.protocol=consumer`"},
+    {"session.timeout.ms", timeout, "45000", readers,
+     "With the consumer protocol, the brokers set it"},
+    {"heartbeat.interval.ms", timeout, "3000", readers,
+     "At most a third of the session timeout is used. With the consumer protocol, the brokers set "
+     "it"},
+    {"max.poll.interval.ms", timeout, "300000", readers,
+     "The rebalance timeout. Heartbeats stop when `poll()` is this late"},
+    {"max.poll.records", positive, "500 session=100000", receivers,
+     "A session starts with 500, and grows to this while its handler needs less than 100 ms"},
+    {"isolation.level", choice("read_committed read_uncommitted"),
+     "read_committed processor=read_committed", receivers,
+     "The default is librdkafka's; Java's is `read_uncommitted`, which a session refuses"},
+    {"auto.offset.reset",
+     choice("earliest smallest beginning latest largest end none error",
+            "earliest, latest or none"),
+     "latest session=earliest processor=earliest", readers, "A Processor refuses `none`"},
+    {"enable.auto.commit auto.commit.enable", boolean, "true session=false processor=false",
+     receivers,
+     "Commits what earlier polls have returned, also before a revocation and at `close()`. A "
+     "session refuses `true`"},
+    {"auto.commit.interval.ms", duration, "5000", receivers},
+    {"default.api.timeout.ms", timeout, "60000", receivers},
+    {"fetch.max.wait.ms fetch.wait.max.ms", duration, "100", readers,
+     "A Processor uses at least 1"},
+    {"fetch.min.bytes", positive, "1", receivers},
+    {"fetch.max.bytes", positive, "52428800", readers,
+     "One Fetch goes to each leader, for all its partitions"},
+    {"max.partition.fetch.bytes fetch.message.max.bytes", positive, "1048576", readers},
+    {"queued.max.messages.kbytes", positive, "65536", readers,
+     "Limits the fetched and decompressed bytes of all partitions together. A larger batch is "
+     "still read"},
+    // The Processor. The times of time.confirm.records must fit into 4,096 bytes of offset
+    // metadata.
+    {"transactional.id.prefix", text, "fencepost", processor,
+     "Ids are `PREFIX-SNAPSHOTS-PARTITION`. All instances need the same prefix", exclusive},
+    {"time.mode", choice("wall-clock event"), "wall-clock", processor,
+     "The other time settings need `event`; see [Time](../fencing/REFERENCE.md#time)", exclusive},
+    {"time.grace.ms", number(0), "0", processor,
+     "How far the watermark stays behind the partition's time", exclusive},
+    {"time.confirm.records", number(1, 100), "5", processor,
+     "How many records in a row must reach a time before it counts", exclusive},
+    {"time.idle.ms", number(0), "", processor,
+     "After this long without a record, the wall clock fires timers", exclusive},
+    // TLS.
+    {"ssl.truststore.location ssl.ca.location", text, "", all,
+     "A store or a folder. Without one, or with `ssl.ca.location=probe`: the system's CAs",
+     guarded},
+    {"ssl.truststore.certificates ssl.ca.pem", text, "", all, "Inline PEM", guarded},
+    {"ssl.truststore.type", text, "", all, "The content decides the format", guarded},
+    {"ssl.truststore.password", text, "", all},
+    {"ssl.keystore.location", text, "", all, "The client's certificate and key", guarded},
+    {"ssl.keystore.type", text, "", all, "The content decides the format; `PKCS11` is refused",
+     guarded},
+    {"ssl.keystore.password", text, "", all},
+    {"ssl.certificate.location", text, "", all, "The client's certificate", guarded},
+    {"ssl.key.location", text, "", all, "The client's key", guarded},
+    {"ssl.keystore.certificate.chain ssl.certificate.pem", text, "", all, "Inline PEM", guarded},
+    {"ssl.keystore.key ssl.key.pem", text, "", all, "Inline PEM", guarded},
+    {"ssl.key.password", text, "", all, "Defaults to the key store's password", guarded},
+    {"ssl.endpoint.identification.algorithm", choice("https none", "https, or empty for none"),
+     "https", all, "Empty or `none` skips the host name check", guarded},
+    {"enable.ssl.certificate.verification", boolean, "true", all,
+     "`false` accepts any broker certificate"},
+    {"ssl.crl.location", text, "", all, "PEM revocation lists for the broker's certificate"},
+    {"ssl.enabled.protocols", text, "TLSv1.2,TLSv1.3", all, "Older versions are never used"},
+    {"ssl.cipher.suites", text, "", all, "IANA names or an OpenSSL cipher string"},
+    {"ssl.curves.list", text, "", all, "OpenSSL names"},
+    {"ssl.sigalgs.list", text, "", all, "OpenSSL names"},
+    // SASL.
+    {"sasl.mechanism sasl.mechanisms",
+     choice("plain scram-sha-256 scram-sha-512 oauthbearer gssapi aws_msk_iam",
+            "PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER"),
+     "", all,
+     "`PLAIN`, unless the JAAS module implies another. `GSSAPI` (Kerberos) and `AWS_MSK_IAM` are "
+     "refused when SASL is selected",
+     guarded},
+    {"sasl.username", text, "", all, "", guarded},
+    {"sasl.password", text, "", all, "", guarded},
+    {"sasl.jaas.config", text, "", all, "The option `tokenauth=true` selects a delegation token",
+     guarded},
+    {"java.security.auth.login.config", text, "", all,
+     "A JAAS file with a `KafkaClient` section, used if no other credentials are set. Commands "
+     "also find it in `KAFKA_OPTS`"},
+    {"sasl.kerberos.service.name", text, "", all, kerberos},
+    {"sasl.kerberos.keytab", text, "", all, kerberos},
+    {"sasl.kerberos.principal", text, "", all, kerberos},
+    {"sasl.oauthbearer.token.endpoint.url", text, "", all, token_source},
+    {"sasl.oauthbearer.token.command", text, "", all, token_source},
+    {"enable.sasl.oauthbearer.unsecure.jwt", boolean, "false", all, token_source},
+    {"sasl.oauthbearer.config", text, "", all, "The claims of an unsigned JWT"},
+    {"sasl.oauthbearer.client.id sasl.oauthbearer.client.credentials.client.id", text, "", all,
+     "Sent with HTTP Basic authentication. In JAAS: `clientId`"},
+    {"sasl.oauthbearer.client.secret sasl.oauthbearer.client.credentials.client.secret", text, "",
+     all, "In JAAS: `clientSecret`"},
+    {"sasl.oauthbearer.header.urlencode", boolean, "false", all, "URL-encodes the id and secret"},
+    {"sasl.oauthbearer.scope", text, "", all, "The scope to request. In JAAS: `scope`"},
+    {"sasl.oauthbearer.extensions", text, "", all, "Such as `a=1,b=2`. In JAAS: `extension_NAME`"},
+    {"https.ca.location", text, "", all,
+     "CAs of the token endpoint, instead of the system's. In JAAS: `ssl.*`"},
+    {"https.ca.pem", text, "", all, "The same as inline PEM"},
+    {"sasl.login.connect.timeout.ms", timeout, "10000", all, "For the token endpoint"},
+    {"sasl.login.read.timeout.ms", timeout, "10000", all, "For the token endpoint"},
+    {"sasl.login.refresh.window.factor",
+     {Kind::fraction, "", "between 0.5 and 1.0"},
+     "0.8",
+     all,
+     "The part of its lifetime for which a token is reused"},
+    {"sasl.login.callback.handler.class", text, "", all, "Never loaded; set a token source"},
+    {"sasl.oauthbearer.grant.type", text, "", all, other_grant},
+    {"sasl.oauthbearer.assertion.file", text, "", all, other_grant},
+    {"sasl.oauthbearer.assertion.private.key.file", text, "", all, other_grant},
+    {"sasl.oauthbearer.metadata.authentication.type", text, "", all, other_grant},
+    // Unsupported. A class is accepted by its name without the package.
+    {"interceptor.classes plugin.library.paths ssl.engine.factory.class ssl.engine.id "
+     "ssl.engine.location security.providers ssl.provider ssl.secure.random.implementation",
+     never, "", libraries, "the client loads no plug-ins"},
+    {"ssl.providers", only("default"), "", libraries,
+     "choose providers in OpenSSL's configuration"},
+    {"ssl.keymanager.algorithm ssl.trustmanager.algorithm", only("pkix sunx509"), "", libraries,
+     "OpenSSL checks the certificates"},
+    {"ssl.protocol", only("tls tlsv1.2 tlsv1.3"), "", libraries,
+     "choose TLSv1.2 or TLSv1.3 with ssl.enabled.protocols"},
+    {"sasl.client.callback.handler.class",
+     only("saslclientcallbackhandler oauthbearersaslclientcallbackhandler"), "", libraries,
+     "the client loads no plug-ins"},
+    {"sasl.login.class", only("defaultlogin oauthbearerrefreshinglogin"), "", libraries,
+     "the client loads no plug-ins"},
+    {"sasl.oauthbearer.jwt.retriever.class",
+     only("defaultjwtretriever clientcredentialsjwtretriever filejwtretriever"), "", libraries,
+     "get the token with sasl.oauthbearer.token.command"},
+    {"sasl.oauthbearer.jwt.validator.class", only("defaultjwtvalidator clientjwtvalidator"), "",
+     libraries, "only the brokers check a token"},
+    {"receive.message.max.bytes", only("100000000"), "", libraries,
+     "a response may have 100 MiB; limit it with fetch.max.bytes"},
+    {"allow.auto.create.topics", only("false"), "", libraries, "the client never creates a topic"},
+    {"bootstrap.controllers", never, "", libraries, "use bootstrap.servers"},
+    {"broker.address.family", only("any"), "", libraries,
+     "the client tries every address of a name"},
+    {"client.dns.lookup", only("use_all_dns_ips"), "", libraries,
+     "the client tries every address of a name"},
+    {"metadata.recovery.strategy", only("rebootstrap"), "", libraries,
+     "the client always falls back to its bootstrap servers"},
+    {"topic.blacklist", never, "", libraries, "the client uses every topic that it is given"},
+    {"acks request.required.acks", only("all -1"), "", writers, "an idempotent producer needs all"},
+    {"enable.idempotence", only("true"), "", writers, "the producer is always idempotent"},
+    {"retries message.send.max.retries", only("2147483647"), "", writers,
+     "limit retries with delivery.timeout.ms"},
+    {"partitioner partitioner.class", only("murmur2_random defaultpartitioner"), "", writers,
+     "set the record's partition to choose otherwise than Java"},
+    {"partitioner.ignore.keys partitioner.rack.aware", only("false"), "", writers,
+     "set the record's partition to choose otherwise than Java"},
+    {"partitioner.availability.timeout.ms", only("0"), "", writers,
+     "the producer does not avoid slow brokers"},
+    {"key.serializer value.serializer",
+     only("bytearrayserializer bytebufferserializer bytesserializer stringserializer"), "", writers,
+     "keys and values are sent as the bytes given"},
+    {"compression.level compression.gzip.level compression.lz4.level compression.zstd.level",
+     only("-1"), "", writers, "each codec uses its default level"},
+    {"batch.num.messages queue.buffering.max.messages", never, "", writers,
+     "limit the bytes with batch.size and buffer.memory"},
+    {"enable.gapless.guarantee", only("false"), "", writers, "use a transaction"},
+    {"queuing.strategy", only("fifo"), "", writers, "records are sent in order"},
+    {"sticky.partitioning.linger.ms", only("10"), "", writers,
+     "records without a key change their partition after batch.size bytes"},
+    {"topic.metadata.propagation.max.ms", never, "", writers,
+     "a topic that does not exist is reported after 5 s"},
+    {"topic.acks topic.request.required.acks topic.partitioner topic.compression.codec "
+     "topic.compression.type topic.compression.level topic.message.timeout.ms "
+     "topic.delivery.timeout.ms",
+     never, "", writers, without_prefix, exclusive},
+    {"client.rack", never, "", readers, "the consumer always fetches from the leader"},
+    {"group.remote.assignor", never, "", readers, "the brokers use their default assignor"},
+    {"group.protocol.type", only("consumer"), "", readers, "there are only consumer groups"},
+    {"enable.auto.offset.store", only("true"), "", readers,
+     "set enable.auto.commit=false, and pass the offsets to commit()"},
+    {"enable.partition.eof", only("false"), "", readers, "poll() reports no end of a partition"},
+    {"offset.store.method", only("broker"), "", readers, "offsets are stored in Kafka"},
+    {"topic.auto.offset.reset topic.auto.commit.enable topic.enable.auto.commit "
+     "topic.auto.commit.interval.ms topic.offset.store.method",
+     never, "", readers, without_prefix, exclusive},
+    {"key.deserializer value.deserializer",
+     only("bytearraydeserializer bytebufferdeserializer bytesdeserializer stringdeserializer"), "",
+     readers, "keys and values are returned as bytes"},
+    // The other settings of Java's clients (4.4) and librdkafka (2.0).
+    {"api.version.fallback.ms api.version.request api.version.request.timeout.ms "
+     "auto.include.jmx.reporter bootstrap.resolve.timeout.ms broker.address.ttl "
+     "broker.version.fallback buffer.memory.allocation.strategy builtin.features check.crcs "
+     "consume.callback.max.messages coordinator.query.interval.ms debug delivery.report.only.error "
+     "enable.metrics.push enable.random.seed exclude.internal.topics fetch.error.backoff.ms "
+     "internal.termination.signal internal.throw.on.fetch.stable.offset.unsupported "
+     "log.connection.close log.queue log.thread.name log_level message.copy.max.bytes "
+     "metadata.max.idle.ms metadata.recovery.rebootstrap.trigger.ms metric.reporters "
+     "metrics.num.samples metrics.recording.level metrics.sample.window.ms offset.store.path "
+     "offset.store.sync.interval.ms partitioner.adaptive.partitioning.enable produce.offset.report "
+     "queue.buffering.backpressure.threshold queued.min.messages receive.buffer.bytes "
+     "reconnect.backoff.jitter.ms reconnect.backoff.max.ms reconnect.backoff.ms "
+     "retry.backoff.max.ms retry.backoff.ms sasl.kerberos.kinit.cmd "
+     "sasl.kerberos.min.time.before.relogin sasl.kerberos.ticket.renew.jitter "
+     "sasl.kerberos.ticket.renew.window.factor sasl.login.refresh.buffer.seconds "
+     "sasl.login.refresh.min.period.seconds sasl.login.refresh.window.jitter "
+     "sasl.login.retry.backoff.max.ms sasl.login.retry.backoff.ms "
+     "sasl.oauthbearer.allow.unverified.audience sasl.oauthbearer.allow.unverified.issuer "
+     "sasl.oauthbearer.assertion.algorithm sasl.oauthbearer.assertion.claim.aud "
+     "sasl.oauthbearer.assertion.claim.exp.seconds sasl.oauthbearer.assertion.claim.iss "
+     "sasl.oauthbearer.assertion.claim.jti.include sasl.oauthbearer.assertion.claim.nbf.seconds "
+     "sasl.oauthbearer.assertion.claim.sub sasl.oauthbearer.assertion.private.key.passphrase "
+     "sasl.oauthbearer.assertion.template.file sasl.oauthbearer.clock.skew.seconds "
+     "sasl.oauthbearer.expected.audience sasl.oauthbearer.expected.issuer "
+     "sasl.oauthbearer.jwks.endpoint.refresh.ms "
+     "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms "
+     "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms sasl.oauthbearer.jwks.endpoint.url "
+     "sasl.oauthbearer.method sasl.oauthbearer.scope.claim.name sasl.oauthbearer.sub.claim.name "
+     "send.buffer.bytes share.acknowledgement.mode share.acquire.mode socket.blocking.max.ms "
+     "socket.connection.setup.timeout.max.ms socket.max.fails socket.nagle.disable "
+     "socket.receive.buffer.bytes socket.send.buffer.bytes ssl.ca.certificate.stores "
+     "ssl.client.auth statistics.interval.ms topic.metadata.refresh.fast.cnt "
+     "topic.metadata.refresh.fast.interval.ms topic.metadata.refresh.sparse",
+     {Kind::ignored},
+     ""},
+};
+
+}  // namespace key_table
+}  // namespace
+
+std::span<const SettingKey> setting_keys() {
+  return key_table::rows;
+}
+
+}  // namespace fencepost::client

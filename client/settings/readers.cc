@@ -1,0 +1,143 @@
+#include "client/settings/readers.h"
+
+#include <algorithm>
+
+#include "client/settings/sasl_settings.h"
+#include "client/settings/tls_settings.h"
+#include "protocol/base/text.h"
+
+namespace fencepost::client {
+
+namespace {
+
+// Of a list of assignors, in librdkafka's or Java's names, the first supported one counts.
+GroupProtocol read_group_protocol(SettingReader& reader) {
+  constexpr std::string_view key = "partition.assignment.strategy";
+  if (reader.word("group.protocol") == "consumer") {
+    if (reader.is_set(key))
+      reader.decline(invalid_argument(
+          std::string(key) +
+          " does not apply with group.protocol=consumer, where the brokers assign"));
+    return GroupProtocol::consumer;
+  }
+  for (const std::string& item : split_at(reader.text({key}), ',')) {
+    const std::string_view name = trimmed(item);
+    if (name == "range" || name.ends_with(".RangeAssignor")) return GroupProtocol::eager;
+    if (name == "cooperative-sticky" || name.ends_with(".CooperativeStickyAssignor"))
+      return GroupProtocol::cooperative;
+  }
+  reader.reject(key, "range or cooperative-sticky");
+  return GroupProtocol::eager;
+}
+
+}  // namespace
+
+std::vector<Address> read_bootstrap(SettingReader& reader) {
+  const std::string list = reader.text({"bootstrap.servers"});
+  return list.empty() ? std::vector<Address>() : reader.take(parse_bootstrap_servers(list));
+}
+
+ConnectionOptions read_connection(SettingReader& reader) {
+  ConnectionOptions options;
+  options.client_id = reader.text({"client.id"});
+  reader.read("request.timeout.ms", options.request_timeout);
+  if (const auto idle = reader.number({"connections.max.idle.ms"}); idle > 0)
+    options.idle_max = milliseconds(std::min<std::int64_t>(*idle, INT32_MAX));
+  options.enables_keepalive = reader.boolean("socket.keepalive.enable");
+  options.checks_cluster_id = reader.boolean("metadata.cluster.check.enable");
+  if (reader.word("security.protocol").starts_with("sasl"))
+    options.sasl = reader.take(read_sasl_settings(reader.settings()));
+  return options;
+}
+
+std::optional<TlsOptions> read_tls(SettingReader& reader) {
+  if (!reader.word("security.protocol").ends_with("ssl")) return std::nullopt;
+  const TlsSettings settings = reader.take(read_tls_settings(reader.settings()));
+  if (reader.error()) return std::nullopt;
+  Result<protocol::tls::Context> context =
+      protocol::tls::Context::make(protocol::tls::Context::Side::client, settings.context);
+  if (context) return TlsOptions{std::move(*context), settings.verifies_host};
+  reader.fail(context.error());
+  return std::nullopt;
+}
+
+TcpTransport read_transport(SettingReader& reader) {
+  TcpTransport transport(read_tls(reader));
+  for (const char* key : {"request.timeout.ms", "socket.connection.setup.timeout.ms"})
+    if (const auto timeout = reader.number({key})) transport.limit_patience(milliseconds(*timeout));
+  const std::string proxy = reader.text({"socks5.proxy"});
+  if (proxy.empty()) return transport;
+  if (const Result<std::vector<Address>> addresses = parse_addresses(proxy))
+    transport.use_proxy(addresses->front());
+  else
+    reader.fail(invalid_argument("socks5.proxy: " + addresses.error().text));
+  return transport;
+}
+
+TransactionalProducerOptions read_producer(SettingReader& reader) {
+  TransactionalProducerOptions producer;
+  PipelineOptions& pipeline = producer.pipeline;
+  if (const auto codec = protocol::parse_compression(reader.word("compression.type")))
+    pipeline.compression = *codec;
+  reader.read("batch.size", pipeline.batch_bytes_max);
+  pipeline.batch_bytes_max = std::max<std::size_t>(pipeline.batch_bytes_max, 1);
+  if (reader.read("buffer.memory", producer.buffered_bytes_max) &&
+      pipeline.batch_bytes_max > producer.buffered_bytes_max)
+    reader.fail(invalid_argument("batch.size must not be larger than buffer.memory"));
+  if (reader.read("queue.buffering.max.kbytes", producer.buffered_bytes_max))
+    producer.buffered_bytes_max <<= 10;
+  reader.read("delivery.timeout.ms", pipeline.delivery_timeout);
+  if (pipeline.delivery_timeout == Duration()) pipeline.delivery_timeout = milliseconds(INT32_MAX);
+  reader.read("linger.ms", pipeline.linger);
+  if (pipeline.linger >= pipeline.delivery_timeout)
+    reader.fail(invalid_argument("linger.ms must be below delivery.timeout.ms"));
+  reader.read("max.in.flight.requests.per.connection", pipeline.in_flight_max);
+  reader.read("transaction.timeout.ms", producer.transaction_timeout);
+  producer.enables_two_phase_commit = reader.boolean("transaction.two.phase.commit.enable");
+  if (const Setting id = reader.last_of({"transactional.id"}); id.order != 0)
+    producer.transactional_id = id.value;
+  return producer;
+}
+
+GroupMembershipOptions read_membership(SettingReader& reader) {
+  GroupMembershipOptions membership;
+  GroupMemberOptions& member = membership.member;
+  member.group_id = reader.text({"group.id"});
+  if (std::string id = reader.text({"group.instance.id"}); !id.empty())
+    member.group_instance_id = std::move(id);
+  reader.read("session.timeout.ms", member.session_timeout);
+  reader.read("max.poll.interval.ms", member.rebalance_timeout);
+  membership.protocol = read_group_protocol(reader);
+  Duration& heartbeat = membership.heartbeat_interval;
+  reader.read("heartbeat.interval.ms", heartbeat);
+  heartbeat = std::min(heartbeat, member.session_timeout / 3);
+  membership.metadata_max_age = read_metadata_max_age(reader);
+  return membership;
+}
+
+FetcherOptions read_fetcher(SettingReader& reader) {
+  FetcherOptions fetcher;
+  reader.read("fetch.max.wait.ms", fetcher.max_wait);
+  reader.read("fetch.min.bytes", fetcher.response_bytes_min);
+  reader.read("fetch.max.bytes", fetcher.response_bytes_max);
+  reader.read("max.partition.fetch.bytes", fetcher.partition_bytes_max);
+  if (reader.read("queued.max.messages.kbytes", fetcher.buffered_bytes_max))
+    fetcher.buffered_bytes_max <<= 10;
+  if (reader.word("isolation.level") == "read_uncommitted")
+    fetcher.isolation_level = IsolationLevel::read_uncommitted;
+  return fetcher;
+}
+
+OffsetReset read_offset_reset(SettingReader& reader) {
+  const std::string word = reader.word("auto.offset.reset");
+  if (word == "latest" || word == "largest" || word == "end") return OffsetReset::latest;
+  return word == "none" || word == "error" ? OffsetReset::none : OffsetReset::earliest;
+}
+
+Duration read_metadata_max_age(SettingReader& reader) {
+  Duration age{};
+  reader.read("metadata.max.age.ms", age);
+  return std::max(age, milliseconds(100));
+}
+
+}  // namespace fencepost::client
