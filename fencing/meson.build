@@ -1,6 +1,7 @@
 # The single-writer library.
 meson.get_compiler('cpp').has_header('tsl/robin_set.h', required: true)  # Debian: robin-map-dev
 fencing_lib = static_library('fencing', files(
+  'events.cc',
   'generation_fence.cc',
   'offset_ledger.cc',
   'partition_owner.cc',

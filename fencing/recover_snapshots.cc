@@ -78,7 +78,7 @@ struct Progress {
   Instant stall_deadline;
   Instant report_deadline;
   // Filled by a diagnosis in the background, which may outlive the recovery.
-  std::shared_ptr<std::optional<std::string>> diagnosis;
+  std::shared_ptr<std::optional<ProcessorEvent>> diagnosis;
   NewestSource source;
   std::optional<Error> problem;  // why the last fetch did not help
   bool is_over = false;          // and the next one will not either
@@ -135,45 +135,58 @@ Task<std::string> describe_owner(ClusterClient& cluster, std::int64_t producer_i
   co_return text;
 }
 
-// Whose transaction holds the last stable offset back.
-Error stalled(std::string text) {
-  return Error{ErrorKind::stalled, std::move(text)};
+ProcessorEvent stalled(EventCause cause, std::string text) {
+  return {cause, std::move(text), EventAction::stalled};
 }
 
 // Why there is no progress: by reading the end of the log again. Its own failures are part of the
 // reason and never take its place.
-asio::awaitable<Error> diagnose(ClusterClient& cluster, TopicPartition partition,
-                                std::int64_t target, std::optional<Error> problem) {
+asio::awaitable<ProcessorEvent> diagnose(ClusterClient& cluster, TopicPartition partition,
+                                         std::int64_t target, std::optional<Error> problem) {
   Result<client::ListedOffset> end = co_await client::list_offset(
       cluster, partition, client::latest_timestamp, IsolationLevel::read_uncommitted);
-  if (!end) co_return stalled("the leader cannot be queried: " + end.error().text);
+  if (!end)
+    co_return stalled(EventCause::silent_leader,
+                      "the leader cannot be queried: " + end.error().text);
   if (end->error_code != ErrorCode::none)
-    co_return stalled("DescribeProducers returned " + to_string(end->error_code));
+    co_return stalled(EventCause::lookup_failed,
+                      "ListOffsets returned " + to_string(end->error_code));
   if (end->offset < target)
-    co_return Error{ErrorKind::truncated, "the log ends at " + std::to_string(end->offset) +
-                                              ", below the target: it was truncated"};
-  if (problem.has_value()) co_return stalled("the last fetch failed: " + problem->text);
+    co_return stalled(EventCause::truncated_log, "the log ends at " + std::to_string(end->offset) +
+                                                     ", below the target: it was truncated");
+  if (problem.has_value())
+    co_return stalled(EventCause::fetch_failed, "the last fetch failed: " + problem->text);
   Result<std::string> open = co_await describe_open_transaction(cluster, std::move(partition));
-  if (open.ok()) co_return stalled(open.value());
+  if (open.ok()) co_return stalled(EventCause::open_transaction, open.value());
   co_return stalled(
+      EventCause::open_transaction,
       "an open transaction holds back the last stable offset (its producer is unknown: " +
-      open.error().text + ")");
+          open.error().text + ")");
 }
 
 asio::awaitable<Error> fail(ClusterClient& cluster, TopicPartition partition, Progress progress,
-                            Duration stall_timeout) {
+                            const RecoveryOptions& options) {
   const Recovery& recovery = progress.recovery;
-  Error reason = progress.problem.value_or(stalled(""));
-  if (is_retriable(reason))
+  ProcessorEvent reason;
+  ErrorKind kind = ErrorKind::stalled;
+  if (progress.problem && !is_retriable(*progress.problem)) {
+    kind = progress.problem->kind;
+    reason.cause =
+        kind == ErrorKind::truncated ? EventCause::truncated_log : EventCause::fetch_failed;
+    reason.detail = progress.problem->text;
+  } else {
     reason = co_await diagnose(cluster, partition, progress.end, progress.problem);
+    if (reason.cause == EventCause::truncated_log) kind = ErrorKind::truncated;
+  }
   const std::string how_long =
-      progress.is_over
-          ? std::string()
-          : " without progress for " + std::to_string(to_milliseconds(stall_timeout) / 1000) + " s";
-  reason.text = "recovery of " + to_string(partition) + " stopped at offset " +
-                std::to_string(recovery.position) + " of " + std::to_string(progress.end) +
-                how_long + ": " + reason.text;
-  co_return reason;
+      progress.is_over ? std::string()
+                       : " without progress for " +
+                             std::to_string(to_milliseconds(options.stall_timeout) / 1000) + " s";
+  reason.action = EventAction::failed;
+  reason.detail = "recovery of " + to_string(partition) + " stopped at offset " +
+                  std::to_string(recovery.position) + " of " + std::to_string(progress.end) +
+                  how_long + ": " + reason.detail;
+  co_return options.fail(kind, reason);
 }
 
 void report(const RecoveryOptions& options, const Progress& progress) {
@@ -184,17 +197,18 @@ void report(const RecoveryOptions& options, const Progress& progress) {
 
 void warn(const RecoveryOptions& options, const TopicPartition& partition,
           const Recovery& recovery) {
-  if (!options.on_warning) return;
   if (recovery.position > 0 && options.warns_of_log_start && options.start_offset < 0)
-    options.on_warning(to_string(partition) + " begins at offset " +
-                       std::to_string(recovery.position) +
-                       ": keys whose last snapshot was deleted are missing; the topic needs "
-                       "cleanup.policy=compact");
+    options.notify({EventCause::deleted_log_start,
+                    to_string(partition) + " begins at offset " +
+                        std::to_string(recovery.position) +
+                        ": keys whose last snapshot was deleted are missing; the topic needs "
+                        "cleanup.policy=compact"});
   if (!recovery.had_to_wait()) return;
-  options.on_warning("a transaction is open on " + to_string(partition) + ": reading up to " +
-                     std::to_string(recovery.target) +
-                     " has to wait for its end, the last stable " + "offset is " +
-                     std::to_string(recovery.last_stable_offset));
+  options.notify({EventCause::open_transaction,
+                  "a transaction is open on " + to_string(partition) + ": reading up to " +
+                      std::to_string(recovery.target) +
+                      " has to wait for its end, the last stable " + "offset is " +
+                      std::to_string(recovery.last_stable_offset)});
 }
 
 void apply(const protocol::Record& record, bool is_borrowed, const RecoveryOptions& options,
@@ -271,11 +285,12 @@ void take_answer(Result<client::Fetched> fetched, SnapshotLog& log, const Recove
   }
 }
 
-asio::awaitable<void> diagnose_into(std::shared_ptr<std::optional<std::string>> place,
+asio::awaitable<void> diagnose_into(std::shared_ptr<std::optional<ProcessorEvent>> place,
                                     ClusterClient& cluster, TopicPartition partition,
                                     std::int64_t target) {
-  const Error reason = co_await diagnose(cluster, std::move(partition), target, std::nullopt);
-  *place = reason.text;
+  const ProcessorEvent reason =
+      co_await diagnose(cluster, std::move(partition), target, std::nullopt);
+  *place = reason;
 }
 
 // A diagnosis asks every broker. With a fetcher it runs in the background, so that a broker that is
@@ -286,20 +301,21 @@ asio::awaitable<void> report_stall(ClusterClient& cluster, TopicPartition partit
   const Instant now = cluster.clock().now();
   if (now >= progress->report_deadline) {
     progress->report_deadline = now + stall_report_interval;
-    const auto place = std::make_shared<std::optional<std::string>>();
+    const auto place = std::make_shared<std::optional<ProcessorEvent>>();
     progress->diagnosis = place;
     if (progress->problem.has_value())
-      *place = "the last fetch failed: " + progress->problem->text;
+      *place =
+          stalled(EventCause::fetch_failed, "the last fetch failed: " + progress->problem->text);
     else if (!log.is_at_stable_end())
-      *place = "the leader does not respond to Fetch requests, or throttles them";
+      *place = stalled(EventCause::silent_leader,
+                       "the leader does not respond to Fetch requests, or throttles them");
     else if (log.is_stream())
       options.fetcher->run_in_background(diagnose_into(place, cluster, partition, progress->end));
     else
       co_await diagnose_into(place, cluster, partition, progress->end);
   }
   if (progress->diagnosis == nullptr) co_return;
-  if (const std::optional<std::string> text = std::exchange(*progress->diagnosis, std::nullopt))
-    options.on_stall(*text);
+  if (const auto stall = std::exchange(*progress->diagnosis, std::nullopt)) options.notify(*stall);
 }
 
 // Returns should_stop for the requests before the first Fetch. It is called after each failure, so
@@ -308,9 +324,10 @@ std::function<bool()> watch_first_requests(const client::Clock& clock,
                                            const RecoveryOptions& options) {
   const auto deadline = std::make_shared<Instant>(clock.now() + first_stall_report);
   return [&clock, &options, deadline] {
-    if (options.on_stall && clock.now() >= *deadline) {
+    if (clock.now() >= *deadline) {
       *deadline = clock.now() + stall_report_interval;
-      options.on_stall("the leader cannot be queried for the log's start and end offsets");
+      options.notify(stalled(EventCause::lookup_failed,
+                             "the leader cannot be queried for the log's start and end offsets"));
     }
     return options.should_stop && options.should_stop();
   };
@@ -335,10 +352,15 @@ Task<Progress> begin(ClusterClient& cluster, TopicPartition partition, RecoveryO
   Result<client::PartitionEnds> ends =
       co_await client::list_ends_within(cluster, partition, patience, should_stop);
   if (!ends) co_return ends.error();
-  if (ends->high_watermark <= options.replicated_offset)
-    co_return stalled("the leader of " + to_string(partition) + " is stale: its log ends at " +
-                      std::to_string(ends->high_watermark) + ", and offset " +
-                      std::to_string(options.replicated_offset) + " was replicated");
+  if (ends->high_watermark <= options.replicated_offset) {
+    const ProcessorEvent stale{EventCause::stale_leader,
+                               "the leader of " + to_string(partition) +
+                                   " is stale: its log ends at " +
+                                   std::to_string(ends->high_watermark) + ", and offset " +
+                                   std::to_string(options.replicated_offset) + " was replicated",
+                               EventAction::failed};
+    co_return options.fail(ErrorKind::stalled, stale);
+  }
   if (options.start_offset >= 0 &&
       (options.start_offset < *start || options.start_offset > ends->high_watermark))
     co_return Error{ErrorKind::truncated,
@@ -355,6 +377,17 @@ Task<Progress> begin(ClusterClient& cluster, TopicPartition partition, RecoveryO
 }
 
 }  // namespace
+
+void RecoveryOptions::notify(const ProcessorEvent& event) const {
+  if (on_event) return on_event(event);
+  const auto& on_text = event.action == EventAction::stalled ? on_stall : on_warning;
+  if (on_text) on_text(to_string(event));
+}
+
+Error RecoveryOptions::fail(ErrorKind kind, const ProcessorEvent& event) const {
+  if (on_event) on_event(event);
+  return Error{kind, to_string(event)};
+}
 
 Task<std::string> describe_open_transaction(ClusterClient& cluster, TopicPartition partition) {
   Result<std::optional<client::ActiveProducer>> oldest =
@@ -384,7 +417,7 @@ Task<Recovery> recover_snapshots(ClusterClient& cluster, TopicPartition partitio
       co_return Error{ErrorKind::closed,
                       "the recovery of " + to_string(partition) + " was cancelled"};
     if (progress.is_over || clock.now() >= progress.stall_deadline)
-      co_return co_await fail(cluster, partition, progress, options.stall_timeout);
+      co_return co_await fail(cluster, partition, progress, options);
     const std::int64_t before = recovery.position;
     const Instant asked = clock.now();
     Result<client::Fetched> fetched = co_await log.poll(asked + stop_check_interval);
@@ -400,11 +433,12 @@ Task<Recovery> recover_snapshots(ClusterClient& cluster, TopicPartition partitio
     // A log cut back to the position gives no Fetch error. A new leader's high watermark may only
     // lag, which ListOffsets tells apart.
     if (is_log_short) {
-      const Error reason = co_await diagnose(cluster, partition, progress.end, progress.problem);
-      progress.is_over = reason.kind == ErrorKind::truncated;
-      if (progress.is_over) progress.problem = reason;
+      const auto reason = co_await diagnose(cluster, partition, progress.end, progress.problem);
+      progress.is_over = reason.cause == EventCause::truncated_log;
+      if (progress.is_over) progress.problem = Error{ErrorKind::truncated, reason.detail};
     }
-    if (options.on_stall) co_await report_stall(cluster, partition, log, options, &progress);
+    if (options.on_stall || options.on_event)
+      co_await report_stall(cluster, partition, log, options, &progress);
     if (log.is_stream()) continue;
     // A broker that answers at once instead of waiting is not asked more often for it.
     co_await clock.sleep_until(asked + (progress.problem ? pause_after_error : options.fetch_wait));

@@ -12,6 +12,7 @@
 
 #include "client/cluster_client.h"
 #include "client/consumer/fetcher.h"
+#include "fencing/events.h"
 #include "fencing/stored_positions.h"
 #include "protocol/base/bytes.h"
 
@@ -60,6 +61,14 @@ struct RecoveryOptions {
   [[no_unique_address]] std::function<void(const std::string& diagnosis)> on_stall = {};
   // Replaces on_record and is faster. The record's bytes are valid only during the call.
   [[no_unique_address]] std::function<void(const protocol::Record&)> on_record_view = {};
+  // Replaces on_warning and on_stall. An event that is `failed` or `refused` gives the cause of the
+  // error that the call is about to return.
+  [[no_unique_address]] EventCallback on_event = {};
+
+  // Passes a warning or a stall to its callback.
+  void notify(const ProcessorEvent& event) const;
+  // Passes the cause to on_event, and returns its error.
+  [[nodiscard]] Error fail(ErrorKind kind, const ProcessorEvent& event) const;
 };
 
 struct Recovery {

@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "fencing/events.h"
+
 namespace fencepost::fencing {
 
 enum class PartitionPhase {
@@ -40,6 +42,7 @@ struct PartitionStatus {
   std::int64_t watermark_ms = -1;  // in event time, as committed; -1 without one
   // Why wrong clocks keep timers waiting or fire them at once; otherwise empty.
   std::string clock_problem = {};
+  EventCause last_cause = EventCause::none;  // of last_error
 };
 
 struct ProcessorStatus {

@@ -15,11 +15,11 @@ using client::Task;
 using protocol::ErrorCode;
 
 // A program without a warning callback must still learn that its state is at risk.
-void warn_of_risk(const PartitionOwnerOptions& options, const std::string& text) {
-  if (options.recovery.on_warning)
-    options.recovery.on_warning(text);
+void warn_of_risk(const PartitionOwnerOptions& options, const ProcessorEvent& event) {
+  if (options.recovery.on_event || options.recovery.on_warning)
+    options.recovery.notify(event);
   else
-    std::clog << "fencepost: warning: " << text << '\n';
+    std::clog << "fencepost: warning: " << to_string(event) << '\n';
 }
 
 Task<protocol::OffsetFetchResponse> fetch_once(client::GroupMember* group,
@@ -32,10 +32,11 @@ Task<protocol::OffsetFetchResponse> fetch_once(client::GroupMember* group,
       co_await group->offset_fetch(std::move(partitions), true, overrides);
   const bool is_pending =
       fetched.ok() && client::first_error(*fetched) == ErrorCode::unstable_offset_commit;
-  if (is_pending && options->recovery.on_warning && !std::exchange(*is_warned, true))
-    options->recovery.on_warning("an open transaction holds the offset of group " +
-                                 options->group_id + " on " + to_string(options->input) +
-                                 ": reading has to wait for its end");
+  if (is_pending && !std::exchange(*is_warned, true))
+    options->recovery.notify(
+        {EventCause::unstable_offset, "an open transaction holds the offset of group " +
+                                          options->group_id + " on " + to_string(options->input) +
+                                          ": reading has to wait for its end"});
   co_return fetched;
 }
 
@@ -94,10 +95,12 @@ Task<InputPosition> resume_position(client::ClusterClient& cluster,
   UnsafeCondition condition;
   condition.folded = folded_position(taken);
   if (taken.is_input_recreated) {
+    condition.cause = EventCause::recreated_input;
     condition.text = "topic " + options.input.topic + " was recreated after the snapshots in " +
                      to_string(options.snapshots) + " were written";
   } else if (is_recreated(parse_offset_metadata(committed.metadata).snapshots,
                           taken.topic_ids.snapshots)) {
+    condition.cause = EventCause::recreated_snapshots;
     condition.text = "topic " + options.snapshots.topic +
                      " is not the snapshot topic for which group " + options.group_id +
                      " committed its offset: it was recreated or replaced";
@@ -106,10 +109,11 @@ Task<InputPosition> resume_position(client::ClusterClient& cluster,
     // The offset can lag: an operator may have rewound it, or the coordinator may be stale.
     const InputPosition position(committed.offset, committed.leader_epoch);
     if (!is_later(condition.folded, position)) co_return position;
-    warn_of_risk(options, "the offset of group " + options.group_id + " on " +
-                              to_string(options.input) + " is " + std::to_string(position.offset) +
-                              ", behind its snapshots; resuming at " +
-                              std::to_string(condition.folded.offset));
+    warn_of_risk(options, {EventCause::offset_behind, "the offset of group " + options.group_id +
+                                                          " on " + to_string(options.input) +
+                                                          " is " + std::to_string(position.offset) +
+                                                          ", behind its snapshots; resuming at " +
+                                                          std::to_string(condition.folded.offset)});
     co_return condition.folded;
   } else if (taken.recovery.records_read == 0) {
     co_return co_await input_boundary(cluster, options, options.starts_at_end);
@@ -119,7 +123,7 @@ Task<InputPosition> resume_position(client::ClusterClient& cluster,
     if (!again) co_return again.error();
     if (again->offset >= 0)
       co_return Error{ErrorKind::stalled, "another owner committed during the takeover"};
-    condition.is_data_loss = false;
+    condition.cause = EventCause::missing_offset;
     condition.text = to_string(options.snapshots) + " has snapshots, but group " +
                      options.group_id + " has no committed offset for " + to_string(options.input) +
                      " (expired or deleted), so a replay can bring removed keys back";
@@ -135,8 +139,10 @@ Task<Recovery> recover_from_compacted_topic(client::ClusterClient& cluster,
   Result<TopicCheck> check = co_await check_snapshot_topic(cluster, options.snapshots);
   if (!check) co_return check.error();
   const bool is_strict = options.safety.requires_compaction;
-  if (!check->problem.empty() && is_strict) co_return Error{ErrorKind::refused, check->problem};
-  if (!check->problem.empty()) warn_of_risk(options, check->problem);
+  if (!check->problem.empty() && is_strict)
+    co_return options.recovery.fail(
+        ErrorKind::refused, {EventCause::not_compacted, check->problem, EventAction::failed});
+  if (!check->problem.empty()) warn_of_risk(options, {EventCause::not_compacted, check->problem});
   const Instant begin = cluster.clock().now();
   RecoveryOptions reading = options.recovery;
   if (has_checksum) reading.warns_of_log_start = false;
@@ -147,8 +153,10 @@ Task<Recovery> recover_from_compacted_topic(client::ClusterClient& cluster,
                            " took longer than the topic's delete.retention.ms (" +
                            std::to_string(check->delete_retention_ms) +
                            ") and may have missed tombstones; raise that setting";
-  if (is_strict) co_return Error{ErrorKind::stalled, text};
-  warn_of_risk(options, text);
+  if (is_strict)
+    co_return options.recovery.fail(ErrorKind::stalled,
+                                    {EventCause::slow_recovery, text, EventAction::failed});
+  warn_of_risk(options, {EventCause::slow_recovery, text});
   co_return recovery;
 }
 
@@ -171,12 +179,12 @@ Task<InputPosition> committed_offset(client::ClusterClient& cluster,
 Task<InputPosition> reset_position(client::ClusterClient& cluster,
                                    const PartitionOwnerOptions& options,
                                    UnsafeCondition condition) {
-  const OffsetReset reset =
-      condition.is_data_loss ? options.safety.on_data_loss : options.safety.on_missing_offset;
-  const std::string policy = condition.is_data_loss ? "on_data_loss" : "on_missing_offset";
-  if (reset == OffsetReset::refuse)
-    co_return Error{ErrorKind::refused, condition.text + "; to continue anyway, set the policy " +
-                                            policy + " to earliest or latest"};
+  const OffsetReset reset = condition.cause == EventCause::missing_offset
+                                ? options.safety.on_missing_offset
+                                : options.safety.on_data_loss;
+  ProcessorEvent event{condition.cause, condition.text, EventAction::refused,
+                       options.input.partition};
+  if (reset == OffsetReset::refuse) co_return options.recovery.fail(ErrorKind::refused, event);
   Result<InputPosition> position =
       co_await input_boundary(cluster, options, reset == OffsetReset::latest);
   if (!position) co_return position;
@@ -186,8 +194,10 @@ Task<InputPosition> reset_position(client::ClusterClient& cluster,
     if (!end) co_return end;
     if (*end <= *position) position = end;
   }
-  warn_of_risk(options, condition.text + "; " + to_string(options.input) + " resumes at offset " +
-                            std::to_string(position->offset) + " by the policy " + policy);
+  event.action = EventAction::resumed;
+  event.topic = options.input.topic;
+  event.offset = position->offset;
+  warn_of_risk(options, event);
   co_return position;
 }
 

@@ -18,7 +18,7 @@ InputPosition folded_position(const TakenOver& taken);
 // A condition under which the state may be inexact.
 struct UnsafeCondition {
   [[no_unique_address]] std::string text;  // what was found
-  bool is_data_loss = true;                // false: a missing offset
+  EventCause cause = EventCause::none;     // any but missing_offset is a loss of data
   InputPosition folded = 0;                // input below it is known to be in the snapshots
   bool may_be_beyond_end = false;          // `folded` may; the input then resumes at its end
 };

@@ -47,7 +47,7 @@ struct TestDriver::Partition {
                        std::to_string(steps.next_timer_ms()) +
                        "; a timer that sets itself again may be catching up with a wrong "
                        "timestamp. If the time is right, advance to it in smaller steps"};
-    if (result) return Error{ErrorKind::refused, steps.problem()};
+    if (result) return Error{ErrorKind::refused, to_string(steps.problem())};
     return {};
   }
 
@@ -68,8 +68,9 @@ struct TestDriver::Partition {
   ProcessorCounters counters;
   std::int64_t wall_ms = 0;
   std::int64_t last_read_ms = 0;
-  StepRunner steps{options, state, counters, [this] { return wall_ms; },
-                   [this](const std::string& text) { options.log(LogLevel::warning, text); }};
+  StepRunner steps{
+      options, state, counters, [this] { return wall_ms; },
+      [this](const ProcessorEvent& it) { options.log(LogLevel::warning, to_string(it)); }};
   InputPosition position = 0;
   std::vector<TestOutput> output;
 };

@@ -61,7 +61,10 @@ client::Task<void> AsyncProcessor::run() {
   co_await services_->fetcher.shut_down();
   set_warning_handlers(false);
   kept_.clear();
-  if (failure_) ended = *failure_;
+  if (failure_)
+    ended = *failure_;
+  else if (!ended)
+    stop_cause_ = {EventCause::group_failed, ended.error().text, EventAction::failed};
   if (!ended) services_->board->set_error(ended.error().text);
   services_->board->set_phase(ProcessorPhase::stopped);
   co_return ended;
@@ -93,12 +96,16 @@ asio::awaitable<void> AsyncProcessor::watch_membership() {
     if (has_changed || !is_member) continue;
     // The group revokes the partitions of a deleted topic, possibly before a task has noticed it.
     const Result<void> exists = co_await services_->topics.check_input_exists();
-    if (!exists) fail(exists.error());
+    if (!exists)
+      fail(exists.error(), {EventCause::lookup_failed, exists.error().text, EventAction::failed});
   }
 }
 
-void AsyncProcessor::fail(const Error& error) {
-  if (!failure_) failure_ = error;
+void AsyncProcessor::fail(const Error& error, const ProcessorEvent& cause) {
+  if (!failure_) {
+    failure_ = error;
+    stop_cause_ = cause;
+  }
   stop();
 }
 
@@ -126,7 +133,7 @@ void AsyncProcessor::start_task(const TopicPartition& input) {
   asio::co_spawn(executor_, task->run(),
                  [this, task](const std::exception_ptr& thrown, const Result<void>& ended) {
                    if (thrown) std::rethrow_exception(thrown);
-                   if (!ended) fail(ended.error());
+                   if (!ended) fail(ended.error(), task->stop_cause());
                  });
 }
 

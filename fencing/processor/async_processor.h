@@ -37,6 +37,8 @@ class AsyncProcessor {
   [[nodiscard]] const Tasks& tasks() const { return tasks_; }
   // May be called from any thread that may read the clock.
   [[nodiscard]] ProcessorStatus status() const;
+  // Why run() has returned an error.
+  [[nodiscard]] const ProcessorEvent& stop_cause() const { return stop_cause_; }
 
  private:
   using Partitions = std::vector<TopicPartition>;
@@ -46,7 +48,7 @@ class AsyncProcessor {
   asio::awaitable<void> start_tasks(Partitions partitions);
   asio::awaitable<void> stop_tasks(Partitions partitions, bool is_lost);
   asio::awaitable<void> watch_membership();
-  void fail(const Error& error);
+  void fail(const Error& error, const ProcessorEvent& cause);
   void set_warning_handlers(bool is_on);
 
   asio::any_io_executor executor_;
@@ -63,6 +65,7 @@ class AsyncProcessor {
   std::map<TopicPartition, FlushLimits> limits_;
   int joins_at_revocation_ = 0;
   std::optional<Error> failure_;  // the first one
+  ProcessorEvent stop_cause_;
   bool has_ended_ = false;
   client::Event changed_;  // tasks_ or has_ended_
   client::Event watch_ended_;

@@ -22,12 +22,18 @@ std::optional<std::string_view> text_of(const protocol::OptionalBytes& bytes) {
 
 }  // namespace
 
-std::string describe_bad_step(const BadStep& step) {
-  const std::string place = step.record != nullptr
-                                ? " at offset " + std::to_string(step.record->offset)
-                                : " for the timer " + std::to_string(step.timer_ms);
-  return place + ", key '" + shortened(step.key, shown_key_bytes_max) +
-         "': " + shortened(step.reason, shown_reason_bytes_max);
+ProcessorEvent event_of(EventCause cause, const BadStep& step) {
+  ProcessorEvent event{cause, shortened(step.reason, shown_reason_bytes_max), EventAction::failed};
+  if (step.record != nullptr) event.offset = step.record->offset;
+  event.timer_ms = step.timer_ms;
+  event.key = step.key;
+  return event;
+}
+
+std::string describe_bad_step(const ProcessorEvent& event) {
+  const std::string place = event.offset >= 0 ? " at offset " + std::to_string(event.offset)
+                                              : " for the timer " + std::to_string(event.timer_ms);
+  return place + ", key '" + shortened(event.key, shown_key_bytes_max) + "': " + event.detail;
 }
 
 OutputRecord dead_letter_of(const BadStep& step, const TopicPartition& input, DeadLetterForm form,

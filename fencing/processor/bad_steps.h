@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "fencing/context.h"
+#include "fencing/events.h"
 #include "fencing/processor/refusals.h"
 #include "protocol/topic_partition.h"
 
@@ -20,8 +21,9 @@ struct BadStep {
   std::string_view reason;
 };
 
+ProcessorEvent event_of(EventCause cause, const BadStep& step);
 // " at offset 5, key 'b': REASON", with the user's texts escaped and shortened.
-std::string describe_bad_step(const BadStep& step);
+std::string describe_bad_step(const ProcessorEvent& event);
 
 // The result has no topic. It refers to the step's record and to `headers`, which it fills.
 OutputRecord dead_letter_of(const BadStep& step, const TopicPartition& input, DeadLetterForm form,

@@ -74,7 +74,7 @@ void ClockWatch::after_record(std::int64_t offset, std::int64_t reached_ms,
   if (hold_.offset >= 0 && hold_.offset != offset) hold_.problem = text;
   hold_.due_ms = due_ms;
   hold_.offset = offset;
-  reporter_.warn(text);
+  reporter_.warn({EventCause::slow_producer_clock, text});
 }
 
 // One step may be a correction, so it is only a warning.
@@ -92,22 +92,23 @@ void ClockWatch::check_wall_clock(Instant now, std::int64_t now_ms) {
                            " ms, and the timers that follow it fire " +
                            (moved_ms > elapsed_ms ? "earlier" : "later");
   reading_ = Reading{now, now_ms, true, last.has_differed ? text : ""};
-  reporter_.warn("wall clock", text);
+  reporter_.warn({EventCause::wall_clock_step, text});
 }
 
 void ClockWatch::update(std::int64_t next_timer_ms, std::int64_t now_ms) {
   const std::string wall_problem = reading_ && next_timer_ms != INT64_MAX ? reading_->problem : "";
   if (!policy_.is_event_time) return reporter_.set_clock_problem(wall_problem);
   if (next_timer_ms > hold_.due_ms) hold_ = {};
-  std::string problem;
+  ProcessorEvent problem;
   if (time_.confirmed_ms() > now_ms + future_time_ms_max)
-    problem = describe_future_time(time_.confirmed_ms(), now_ms);
+    problem = {EventCause::future_time, describe_future_time(time_.confirmed_ms(), now_ms)};
   else if (next_timer_ms != INT64_MAX && are_times_missing(now_ms))
-    problem = describe_missing_times(missing_.count, missing_.last_offset);
+    problem = {EventCause::missing_times,
+               describe_missing_times(missing_.count, missing_.last_offset)};
   // The other two were logged where they were found.
-  if (problem.empty())
+  if (problem.cause == EventCause::none)
     return reporter_.set_clock_problem(hold_.problem.empty() ? wall_problem : hold_.problem);
-  reporter_.set_clock_problem(problem);
+  reporter_.set_clock_problem(problem.detail);
   reporter_.warn(problem);
 }
 

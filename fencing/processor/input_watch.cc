@@ -27,24 +27,27 @@ asio::awaitable<void> InputWatch::report_open_transaction() {
     detail = found ? *found : "its producer is unknown: " + found.error().text;
     if (found) wait_.value().transaction = detail;
   }
-  report("an open transaction", detail);
+  report(EventCause::input_behind_transaction, "an open transaction", detail);
 }
 
 // The stream's buffers are full by now, so its high watermark is old.
 asio::awaitable<void> InputWatch::report_timers(std::int64_t timer_ms) {
   co_await input_.refresh_high_watermark();
-  report("timers", "the next one is at " + std::to_string(timer_ms) +
-                       "; many slow timers are due, or one that sets itself again has started from "
-                       "a wrong timestamp");
+  report(EventCause::input_behind_timers, "timers",
+         "the next one is at " + std::to_string(timer_ms) +
+             "; many slow timers are due, or one that sets itself again has started from "
+             "a wrong timestamp");
 }
 
-void InputWatch::report(const std::string& obstacle, const std::string& detail) {
+void InputWatch::report(EventCause cause, const std::string& obstacle, const std::string& detail) {
   Wait& wait = wait_.value();
   wait.report_at = cluster_.clock().now() + wait_report_interval;
   const std::string lag = std::to_string(input_.high_watermark() - wait.offset);
-  reporter_.note_obstacle(obstacle, "the input waits behind " + obstacle + " at offset " +
-                                        std::to_string(wait.offset) + ", with a lag of " + lag +
-                                        ": " + detail);
+  reporter_.note_obstacle({cause,
+                           "the input waits behind " + obstacle + " at offset " +
+                               std::to_string(wait.offset) + ", with a lag of " + lag + ": " +
+                               detail,
+                           EventAction::stalled});
 }
 
 void InputWatch::reset() {

@@ -33,7 +33,7 @@ class InputWatch {
     std::string transaction = {};  // its description, once the leader has given one
   };
 
-  void report(const std::string& obstacle, const std::string& detail);
+  void report(EventCause cause, const std::string& obstacle, const std::string& detail);
 
   const TopicPartition& partition_;
   client::ClusterClient& cluster_;

@@ -45,7 +45,7 @@ void PartitionFlusher::note_failure(const std::string& cause) {
                      " has failed for " + std::to_string(to_milliseconds(now - failed.since)) +
                      " ms: " + cause;
   reporter_.set_flush_failure(failed.diagnosis);
-  reporter_.warn("failed flushes", failed.diagnosis);
+  reporter_.warn({EventCause::flushes_keep_failing, failed.diagnosis, EventAction::stalled});
 }
 
 void PartitionFlusher::forget_failures() {
@@ -114,7 +114,7 @@ void PartitionFlusher::log_skipped_steps() {
   logged_skips_ = lines;
   const std::int64_t total = services_.counters.bad_records + steps_.bad_steps();
   lines.back() += "; " + std::to_string(total) + " bad in this process so far";
-  for (const std::string& line : lines) reporter_.info(line);
+  for (const std::string& line : lines) reporter_.info({.detail = line});
 }
 
 // A hook must find exactly the records of its flush in the application's sink.
@@ -167,8 +167,9 @@ client::Task<NextAction> PartitionFlusher::flush(StateStore& store, bool is_last
     co_return after_refusal(steps_.note_refused_output(steps_.output().misrouted(*counts)),
                             output.error().text);
   if (const Result<void> hook = call_hook(); !hook) {
-    reporter_.warn("hook", "before_commit failed for offset " + std::to_string(position.offset) +
-                               ", so nothing is committed: " + escape_controls(hook.error().text));
+    reporter_.warn({EventCause::commit_hook_failed,
+                    "before_commit failed for offset " + std::to_string(position.offset) +
+                        ", so nothing is committed: " + escape_controls(hook.error().text)});
     roll_back();
     co_return Next::wait_for_repair;
   }
@@ -203,8 +204,11 @@ client::Task<NextAction> PartitionFlusher::flush(StateStore& store, bool is_last
     warn_of_slow_flush(size, elapsed);
   }
   if (is_last)
-    reporter_.info("given up, " + std::string(to_string(outcome.status)) +
-                   (outcome.text.empty() ? "" : ": " + outcome.text));
+    reporter_.info(
+        {outcome.status == WriteStatus::fenced ? EventCause::flush_fenced : EventCause::none,
+         "given up, " + std::string(to_string(outcome.status)) +
+             (outcome.text.empty() ? "" : ": " + outcome.text),
+         EventAction::given_up});
   co_return next;
 }
 
@@ -242,10 +246,10 @@ Result<NextAction> PartitionFlusher::after_failure(const StateStore& store,
 Result<NextAction> PartitionFlusher::after_refusal(Blame blame, const std::string& text) {
   if (blame == Blame::unknown)
     return Error{ErrorKind::refused,
-                 steps_.bad_steps() > 0 ? steps_.problem() + "; then " + text : text};
+                 steps_.bad_steps() > 0 ? to_string(steps_.problem()) + "; then " + text : text};
   roll_back();
   if (blame == Blame::step) return Next::go_on;
-  reporter_.warn("clock", text + refused_timestamp_advice);
+  reporter_.warn({EventCause::timestamp_refused, text + refused_timestamp_advice});
   return Next::wait_for_repair;
 }
 
@@ -259,21 +263,24 @@ void PartitionFlusher::roll_back() {
 
 void PartitionFlusher::warn_of_slow_flush(const FlushSize& size, Duration elapsed) {
   ++services_.counters.shrunk_flushes;
-  reporter_.warn("a flush of " + std::to_string(size.bytes) + " bytes took " +
-                 std::to_string(to_milliseconds(elapsed)) + " ms, and transaction.timeout.ms is " +
-                 std::to_string(to_milliseconds(options_.owner.transaction_timeout)) +
-                 "; a producer quota may be the cause. Flushes are now limited to " +
-                 std::to_string(state_.limits.bytes_max()) + " bytes");
+  reporter_.warn({EventCause::slow_flush,
+                  "a flush of " + std::to_string(size.bytes) + " bytes took " +
+                      std::to_string(to_milliseconds(elapsed)) +
+                      " ms, and transaction.timeout.ms is " +
+                      std::to_string(to_milliseconds(options_.owner.transaction_timeout)) +
+                      "; a producer quota may be the cause. Flushes are now limited to " +
+                      std::to_string(state_.limits.bytes_max()) + " bytes"});
 }
 
 Result<NextAction> PartitionFlusher::after(const WriteOutcome& outcome) {
   ProcessorCounters& counters = services_.counters;
+  const int code = static_cast<int>(outcome.error_code);
   switch (outcome.status) {
     case WriteStatus::committed:
       return Next::go_on;
     case WriteStatus::aborted:
       ++counters.aborted;
-      reporter_.warn(outcome.text);
+      reporter_.warn({EventCause::flush_failed, outcome.text}, code);
       return Next::back_off;
     case WriteStatus::unknown_generation:
     case WriteStatus::closed:
@@ -285,16 +292,19 @@ Result<NextAction> PartitionFlusher::after(const WriteOutcome& outcome) {
         // That is routine during a rebalance, which ends before a second attempt.
         if (std::exchange(fenced_generation_, live_().generation) == live_().generation &&
             !stopping_.is_set())
-          reporter_.warn(outcome.text + "; waiting for the group");
+          reporter_.warn({EventCause::flush_fenced, outcome.text + "; waiting for the group"},
+                         code);
         return Next::wait_for_group;
       }
       ++counters.fenced_by_producer;
-      if (!stopping_.is_set()) reporter_.warn(outcome.text + "; taking the partition over again");
+      if (!stopping_.is_set())
+        reporter_.warn(
+            {EventCause::flush_fenced, outcome.text + "; taking the partition over again"}, code);
       return Next::take_over;
     case WriteStatus::unknown_outcome:
       ++counters.unknown_outcomes;
       note_failure(outcome.text);
-      reporter_.warn(outcome.text);
+      reporter_.warn({EventCause::flush_outcome_unknown, outcome.text}, code);
       return Next::take_over;
     case WriteStatus::refused:
       return Error{ErrorKind::refused, outcome.text};

@@ -28,8 +28,7 @@ PartitionRecovery::PartitionRecovery(PartitionTaskOptions& options, TaskServices
            (is_overdue() && services_.cluster.clock().now() >=
                                 progress_at_ + *options_.recovery_timeout + diagnosis_time);
   };
-  recovery.on_warning = [this](const std::string& text) { reporter_.warn_as_is(text); };
-  recovery.on_stall = [this](const std::string& diagnosis) { reporter_.note_stall(diagnosis); };
+  recovery.on_event = [this](const ProcessorEvent& it) { reporter_.note_recovery_event(it); };
   recovery.on_progress = [this](const RecoveryProgress& it) { note_progress(it); };
   recovery.on_record = nullptr;
   recovery.on_record_view = [this](const protocol::Record& snapshot) {
@@ -118,17 +117,23 @@ PartitionRecovery::Verdict PartitionRecovery::verify(const TakenOver& taken,
   const StateDigest& found = state_.table.digest();
   if (taken.committed_offset < 0 && taken.recovery.records_read == 0 && found.keys == 0)
     return {Check::fresh};
-  if (!is_transactional) return {Check::unverified, "this store keeps no checksum"};
-  if (taken.committed_offset < 0) return {Check::unverified, "the group has no offset"};
+  if (!is_transactional)
+    return {Check::unverified, "this store keeps no checksum", EventCause::no_checksum};
+  if (taken.committed_offset < 0)
+    return {Check::unverified, "the group has no offset", EventCause::missing_offset};
   const std::optional<CommittedState> committed = parse_committed_state(taken.offset_metadata);
-  if (!committed) return {Check::unverified, "the offset was committed without a checksum"};
+  if (!committed)
+    return {Check::unverified, "the offset was committed without a checksum",
+            EventCause::no_checksum};
   // The policy has been applied to that already.
   if (taken.is_input_recreated ||
       is_recreated(parse_offset_metadata(taken.offset_metadata).snapshots,
                    taken.topic_ids.snapshots))
-    return {Check::unverified, "a topic was recreated"};
+    return {
+        Check::unverified, "a topic was recreated",
+        taken.is_input_recreated ? EventCause::recreated_input : EventCause::recreated_snapshots};
   if (taken.is_offset_behind || state_.flush_number > committed->flush_number)
-    return {Check::unverified, "the offset is behind the snapshots"};
+    return {Check::unverified, "the offset is behind the snapshots", EventCause::offset_behind};
   if (found == committed->digest) return {Check::verified};
   return {Check::mismatch, "the snapshots in " + to_string(options_.owner.snapshots) +
                                " do not match the checksum committed with offset " +
@@ -145,6 +150,7 @@ client::Task<InputPosition> PartitionRecovery::accept_loss(StateStore& store,
   if (!confirmed) co_return confirmed.error();
   ++services_.counters.state_mismatches;
   UnsafeCondition condition;
+  condition.cause = EventCause::checksum_mismatch;
   condition.text = std::move(reason);
   condition.folded = folded_position(taken);
   Result<InputPosition> position =
@@ -191,7 +197,9 @@ Result<void> PartitionRecovery::adopt(const TakenOver& taken, const Verdict& ver
                      std::to_string(state_.table.digest().keys) + " keys";
   if (verdict.check == Check::verified) line += ", verified by their checksum";
   if (verdict.check == Check::unverified) line += "; the state is unverified: " + verdict.reason;
-  reporter_.info(line);
+  reporter_.info(
+      {verdict.cause, line,
+       verdict.check == Check::unverified ? EventAction::unverified : EventAction::reported});
   return {};
 }
 

@@ -36,6 +36,7 @@ class PartitionRecovery {
   struct Verdict {
     Check check = Check::fresh;
     std::string reason = {};
+    EventCause cause = EventCause::none;  // of `unverified`
   };
 
   [[nodiscard]] bool is_overdue() const;

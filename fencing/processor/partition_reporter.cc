@@ -2,17 +2,9 @@
 
 #include <algorithm>
 #include <exception>
+#include <utility>
 
 namespace fencepost::fencing {
-
-namespace {
-
-std::string without_digits(std::string text) {
-  std::erase_if(text, [](char it) { return it >= '0' && it <= '9'; });
-  return text;
-}
-
-}  // namespace
 
 std::string current_exception_text() {
   try {
@@ -29,39 +21,59 @@ PartitionReporter::PartitionReporter(const PartitionTaskOptions& options, TaskSe
   row_.status.partition = options.owner.input.partition;
 }
 
-void PartitionReporter::info(const std::string& text) const {
-  options_.log(LogLevel::info, to_string(options_.owner.input) + ": " + text);
+void PartitionReporter::info(ProcessorEvent event) const {
+  event.partition = row_.status.partition;
+  options_.log(LogLevel::info, to_string(options_.owner.input) + ": " + to_string(event));
+  options_.on_event(event);
 }
 
-void PartitionReporter::warn(const std::string& text) {
-  warn(without_digits(text), text);
+void PartitionReporter::warn(ProcessorEvent event, int variant) {
+  event.partition = row_.status.partition;
+  log_warning(event, to_string(options_.owner.input) + ": ", variant);
 }
 
-void PartitionReporter::warn(const std::string& kind, const std::string& text) {
-  log_warning(kind, to_string(options_.owner.input) + ": ", text);
+void PartitionReporter::warn(EventCause cause, const Error& error) {
+  warn({cause, error.text, EventAction::failed}, static_cast<int>(error.kind));
 }
 
-void PartitionReporter::warn_of_bad_record(const std::string& text) {
-  warn("bad record", text);
+void PartitionReporter::warn_of_bad_record(const ProcessorEvent& event) {
+  warn(event);
   row_.has_new_error = false;
   services_.board->post(row_);
 }
 
-void PartitionReporter::warn_as_is(const std::string& text) {
-  const std::string input = to_string(options_.owner.input);
-  const bool is_named = text.find(input) != std::string::npos ||
-                        text.find(to_string(options_.owner.snapshots)) != std::string::npos;
-  log_warning(without_digits(text) + (is_named ? input : ""), "", text);
+void PartitionReporter::note_recovery_event(ProcessorEvent event) {
+  if (event.action == EventAction::failed || event.action == EventAction::refused) {
+    failure_ = std::move(event);
+  } else if (event.action == EventAction::stalled) {
+    row_.stalls_at = services_.cluster.clock().now();
+    warn(std::move(event));
+  } else {
+    if (event.cause != EventCause::not_compacted) event.partition = row_.status.partition;
+    log_warning(event, "", event.partition);
+  }
 }
 
-void PartitionReporter::log_warning(const std::string& kind, const std::string& prefix,
-                                    const std::string& text) {
-  row_.status.last_error = text;
+ProcessorEvent PartitionReporter::take_failure(EventCause fallback) {
+  return std::exchange(failure_, std::nullopt).value_or(ProcessorEvent{fallback});
+}
+
+void PartitionReporter::log_warning(const ProcessorEvent& event, const std::string& prefix,
+                                    int variant) {
+  row_.status.last_error = to_string(event);
+  row_.status.last_cause = event.cause;
   row_.has_new_error = true;
   services_.board->post(row_);
-  const std::optional<std::string> line =
-      services_.warnings.admit(kind, prefix + text, services_.cluster.clock().now());
-  if (line) options_.log(LogLevel::warning, *line);
+  std::string kind;
+  for (const int it : {static_cast<int>(event.cause), static_cast<int>(event.action), variant})
+    kind += std::to_string(it) + " ";
+  std::optional<std::string> line = prefix + row_.status.last_error;
+  // Each mismatch may be a further loss of state.
+  if (event.cause != EventCause::checksum_mismatch)
+    line = services_.warnings.admit(kind, *line, services_.cluster.clock().now());
+  if (!line) return;
+  options_.log(LogLevel::warning, *line);
+  options_.on_event(event);
 }
 
 void PartitionReporter::set_phase(PartitionPhase phase) {
@@ -103,10 +115,11 @@ void PartitionReporter::end_call(std::int64_t offset) {
   const Duration timeout =
       is_session ? services_.session_timeout : options_.owner.transaction_timeout;
   if (elapsed <= timeout / 2) return;
-  warn(std::string(call_.name) + " blocked all partitions for " +
-       std::to_string(to_milliseconds(elapsed)) + " ms just before offset " +
-       std::to_string(offset) + ", and " + (is_session ? "session" : "transaction") +
-       ".timeout.ms is " + std::to_string(to_milliseconds(timeout)));
+  warn({EventCause::slow_call, std::string(call_.name) + " blocked all partitions for " +
+                                   std::to_string(to_milliseconds(elapsed)) +
+                                   " ms just before offset " + std::to_string(offset) + ", and " +
+                                   (is_session ? "session" : "transaction") + ".timeout.ms is " +
+                                   std::to_string(to_milliseconds(timeout))});
 }
 
 void PartitionReporter::note_idle() {
@@ -114,14 +127,9 @@ void PartitionReporter::note_idle() {
   services_.board->post(row_);
 }
 
-void PartitionReporter::note_stall(const std::string& diagnosis) {
-  row_.stalls_at = services_.cluster.clock().now();
-  warn(diagnosis);
-}
-
-void PartitionReporter::note_obstacle(const std::string& kind, const std::string& diagnosis) {
+void PartitionReporter::note_obstacle(const ProcessorEvent& event) {
   row_.status.phase = PartitionPhase::stalled;
-  warn(kind, diagnosis);
+  warn(event);
 }
 
 void PartitionReporter::clear_obstacle() {
@@ -141,9 +149,10 @@ void PartitionReporter::set_clock_problem(const std::string& text) {
   services_.board->post(row_);
 }
 
-void PartitionReporter::close(const std::optional<Error>& failure) {
+void PartitionReporter::close(const std::optional<Error>& failure, EventCause cause) {
   if (!failure) return services_.board->remove(row_.status.partition);
   row_.status.last_error = failure->text;
+  row_.status.last_cause = cause;
   set_phase(PartitionPhase::failed);
 }
 

@@ -15,16 +15,18 @@ class PartitionReporter {
  public:
   PartitionReporter(const PartitionTaskOptions& options, TaskServices& services);
 
-  void info(const std::string& text) const;
-  // For a problem that may repeat, or affect all partitions. Texts that differ only in their
-  // numbers are logged once per interval in the whole Processor.
-  void warn(const std::string& text);
-  // For a text that names what it concerns. Each partition that it names has its own interval.
-  void warn_as_is(const std::string& text);
-  // `kind` replaces the text in deciding what is a repeat.
-  void warn(const std::string& kind, const std::string& text);
+  void info(ProcessorEvent event) const;
+  // For a problem that may repeat, or affect all partitions. Events with the same cause, action and
+  // `variant`, such as an error code, are logged once per interval in the whole Processor.
+  void warn(ProcessorEvent event, int variant = 0);
+  void warn(EventCause cause, const Error& error);
   // For a record that was skipped, which does not explain a later stall.
-  void warn_of_bad_record(const std::string& text);
+  void warn_of_bad_record(const ProcessorEvent& event);
+  // For RecoveryOptions::on_event. Its warnings name what they concern, and each partition has its
+  // own interval.
+  void note_recovery_event(ProcessorEvent event);
+  // The cause of the last error that the recovery has announced since the last call, or `fallback`.
+  ProcessorEvent take_failure(EventCause fallback);
 
   // Changes to it are seen after the next call of one of the functions below.
   PartitionStatus& status() { return row_.status; }
@@ -39,24 +41,24 @@ class PartitionReporter {
   // the session timeout or the transaction timeout is a warning, with the input's `offset`.
   void begin_call(std::string_view name);
   void end_call(std::int64_t offset);
-  void note_stall(const std::string& diagnosis);
-  // The partition is stalled until clear_obstacle(), whatever it commits. `kind` is as for warn().
-  void note_obstacle(const std::string& kind, const std::string& diagnosis);
+  // The partition is stalled until clear_obstacle(), whatever it commits.
+  void note_obstacle(const ProcessorEvent& event);
   void clear_obstacle();
   // The partition is stalled, also during takeovers, until this is called with an empty text.
   void set_flush_failure(const std::string& text);
   // Empty when the problem has passed.
   void set_clock_problem(const std::string& text);
   // The partition leaves the status, unless it has failed.
-  void close(const std::optional<Error>& failure);
+  void close(const std::optional<Error>& failure, EventCause cause);
 
  private:
-  void log_warning(const std::string& kind, const std::string& prefix, const std::string& text);
+  void log_warning(const ProcessorEvent& event, const std::string& prefix, int variant);
 
   const PartitionTaskOptions& options_;
   TaskServices& services_;
   StatusBoard::Row row_;
   StatusBoard::Call call_;
+  std::optional<ProcessorEvent> failure_;
 };
 
 }  // namespace fencepost::fencing

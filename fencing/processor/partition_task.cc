@@ -48,7 +48,7 @@ PartitionTask::PartitionTask(const asio::any_io_executor& executor,
       steps_(
           options_, *state_, services_->counters,
           [this] { return to_timestamp(clock_.wall_time()); },
-          [this](const std::string& text) { reporter_.warn_of_bad_record(text); }),
+          [this](const ProcessorEvent& it) { reporter_.warn_of_bad_record(it); }),
       input_(options_, *services_, state_->table),
       watch_(options_.owner.input, services_->cluster, input_, reporter_),
       clock_watch_(options_.time, state_->time, reporter_),
@@ -59,7 +59,8 @@ PartitionTask::PartitionTask(const asio::any_io_executor& executor,
 
 client::Task<void> PartitionTask::run() {
   if (options_.owner.input == options_.owner.snapshots)
-    after(invalid_argument("the input topic cannot also be the snapshot topic"));
+    after(invalid_argument("the input topic cannot also be the snapshot topic"),
+          {EventCause::takeover_failed});
   if (state_->failed_flushes) reporter_.set_flush_failure(state_->failed_flushes->diagnosis);
   recovery_.begin();
   while (!is_stopping() && !failure_) {
@@ -74,7 +75,7 @@ client::Task<void> PartitionTask::run() {
       co_await sleep(retry_backoff);
   }
   if (owns_services_) co_await services_->fetcher.shut_down();
-  reporter_.close(failure_);
+  reporter_.close(failure_, stop_cause_.cause);
   ended_.set();
   if (failure_) co_return *failure_;
   co_return Result<void>();
@@ -97,25 +98,26 @@ asio::awaitable<bool> PartitionTask::has_snapshot_partition() {
   TopicWatch& topics = services_->topics;
   topics_checked_at_ = clock_.now();
   co_await topics.refresh(topics_checked_at_);
-  failure_ = topics.refusal();
-  if (failure_) co_return false;
+  if (fail_if_refused()) co_return false;
   const TopicPartition& snapshots = options_.owner.snapshots;
   const Result<PartitionCounts> counts = topics.counts();
   if (!counts && is_retriable(counts.error())) {
-    reporter_.warn(counts.error().text);
+    reporter_.warn(EventCause::lookup_failed, counts.error());
     co_return false;
   }
   if (!counts || snapshots.partition < counts->snapshots) co_return true;
-  reporter_.warn("waiting for partition " + to_string(snapshots) + ": the topic has only " +
-                 std::to_string(counts->snapshots) + " of the " + std::to_string(counts->input) +
-                 " that the input needs");
+  reporter_.warn({EventCause::missing_snapshot_partition,
+                  "waiting for partition " + to_string(snapshots) + ": the topic has only " +
+                      std::to_string(counts->snapshots) + " of the " +
+                      std::to_string(counts->input) + " that the input needs"});
   co_await sleep(std::chrono::seconds(1));
   co_return false;
 }
 
 asio::awaitable<bool> PartitionTask::take_over() {
   if (const std::optional<Error> timeout = recovery_.timeout_error()) {
-    failure_ = Error{timeout->kind, to_string(options_.owner.input) + ": " + timeout->text};
+    fail(Error{timeout->kind, to_string(options_.owner.input) + ": " + timeout->text},
+         {reporter_.status().last_cause, timeout->text, EventAction::timed_out});
     co_return false;
   }
   const bool has_partition = co_await has_snapshot_partition();
@@ -123,7 +125,8 @@ asio::awaitable<bool> PartitionTask::take_over() {
   steps_.reset();
   store_ = make_store_(recovery_.prepare());
   const Result<std::optional<TakenOver>> attempt = co_await recovery_.attempt(*store_);
-  if (!attempt && !is_stopping()) after_failed_takeover(attempt.error());
+  const ProcessorEvent cause = reporter_.take_failure(EventCause::takeover_failed);
+  if (!attempt && !is_stopping()) after_failed_takeover(attempt.error(), cause);
   if (!attempt || !attempt->has_value()) co_return false;
   const TakenOver& taken = attempt->value();
   input_.expect_topic(taken.topic_ids.input);
@@ -132,18 +135,18 @@ asio::awaitable<bool> PartitionTask::take_over() {
   co_return true;
 }
 
-void PartitionTask::after_failed_takeover(const Error& error) {
+void PartitionTask::after_failed_takeover(const Error& error, const ProcessorEvent& cause) {
   ++services_->counters.failed_takeovers;
   const bool is_truncated = error.kind == ErrorKind::truncated;
   if (is_truncated) ++services_->counters.truncations;
   // The timeout has ended it, and the last warning says more than this error.
   if (error.kind == ErrorKind::closed && recovery_.timeout_error()) return;
   if (is_truncated && options_.owner.safety.on_data_loss != OffsetReset::refuse)
-    reporter_.warn(error.text);
+    reporter_.warn(cause.cause, error);
   else if (recovery_.has_foreign_snapshot())
-    failure_ = error;  // it names its partition
+    fail(error, cause);  // it names its partition
   else
-    after(error);
+    after(error, cause);
 }
 
 // Returns when the task stops, or when the table can no longer be trusted.
@@ -167,7 +170,7 @@ asio::awaitable<void> PartitionTask::process() {
   if (next != Next::take_over && !is_lost_ && services_->topics.input_partitions() > 0)
     co_await flush(true);
   else if (is_stopping() || failure_)
-    reporter_.info(is_lost_ ? "lost" : "given up");
+    reporter_.info({EventCause::none, is_lost_ ? "lost" : "given up", EventAction::given_up});
   if (is_lost_ && steps_.has_work())
     flusher_.note_failure(
         "the group has removed this member, as it does if the fold or before_commit blocks for "
@@ -182,7 +185,8 @@ asio::awaitable<PartitionTask::Next> PartitionTask::step() {
   // Nothing is folded before the input has been checked for added partitions.
   if (topics.input_partitions() <= options_.owner.input.partition && !topics.refusal()) {
     co_await topics.refresh(clock_.now());
-    if (!topics.counts() && !topics.refusal()) reporter_.warn(topics.counts().error().text);
+    if (!topics.counts() && !topics.refusal())
+      reporter_.warn(EventCause::lookup_failed, topics.counts().error());
     co_return topics.input_partitions() > options_.owner.input.partition ? Next::go_on
                                                                          : Next::back_off;
   }
@@ -193,8 +197,7 @@ asio::awaitable<PartitionTask::Next> PartitionTask::step() {
     if (!topics.is_refreshing())
       co_await topics.refresh(topics_checked_at_ - TopicWatch::interval / 2);
   }
-  failure_ = topics.refusal();
-  if (failure_ || is_topic_recreated()) co_return Next::take_over;
+  if (fail_if_refused() || is_topic_recreated()) co_return Next::take_over;
   const std::int64_t now_ms = to_timestamp(clock_.wall_time());
   if (options_.on_timer) clock_watch_.check_wall_clock(clock_.now(), now_ms);
   clock_watch_.update(steps_.next_timer_ms(), now_ms);
@@ -216,7 +219,7 @@ asio::awaitable<PartitionTask::Next> PartitionTask::flush(bool is_last) {
   const bool overlaps = !is_last && can_fold_ahead() && flusher_.allows_overlap(*store_);
   asio::awaitable<void> meanwhile = overlaps ? fold_ahead() : asio::awaitable<void>();
   const Result<Next> next = co_await flusher_.flush(*store_, is_last, std::move(meanwhile));
-  if (!next) co_return after(next.error());
+  if (!next) co_return after(next.error(), {EventCause::flush_failed});
   if (*next == Next::go_on) is_slice_over_ = false;
   co_return *next;
 }
@@ -264,7 +267,7 @@ asio::awaitable<PartitionTask::Next> PartitionTask::fetch() {
   if (!is_idle || input_.position().offset < input_.high_watermark())
     deadline = std::min(deadline, clock_.now() + std::chrono::seconds(1));
   const Result<client::Fetched> fetched = co_await input_.poll(deadline);
-  if (!fetched) co_return after(fetched.error());
+  if (!fetched) co_return after(fetched.error(), {EventCause::fetch_failed});
   if (fetched->error_code == protocol::ErrorCode::offset_out_of_range)
     co_return co_await handle_missing_records(fetched->truncation);
   if (fetched->error_code != protocol::ErrorCode::none) {
@@ -272,7 +275,7 @@ asio::awaitable<PartitionTask::Next> PartitionTask::fetch() {
         client::error_of("Fetch of " + to_string(options_.owner.input), fetched->error_code);
     // The next lookup finds out whether a missing topic stays missing.
     if (protocol::is_retriable(fetched->error_code)) error.kind = ErrorKind::stalled;
-    co_return after(error);
+    co_return after(error, {EventCause::fetch_failed});
   }
   is_slice_over_ = false;
   co_return Next::go_on;
@@ -330,12 +333,13 @@ PartitionTask::Next PartitionTask::after_bad_step() {
     return Next::go_on;
   }
   if (options_.on_bad_record != BadRecordPolicy::pause)
-    return after(Error{ErrorKind::refused, steps_.problem()});
+    return after(Error{ErrorKind::refused, to_string(steps_.problem())}, steps_.problem());
   activity_ = Activity::paused;
   input_.suspend();
   reporter_.set_phase(PartitionPhase::paused);
-  reporter_.warn("paused " + to_string(options_.owner.input),
-                 steps_.problem() + "; the partition is paused");
+  ProcessorEvent event = steps_.problem();
+  event.action = EventAction::paused;
+  reporter_.warn(event, options_.owner.input.partition);
   return Next::go_on;
 }
 
@@ -359,6 +363,7 @@ asio::awaitable<PartitionTask::Next> PartitionTask::handle_missing_records(
   }
   InputPosition& newest_source = state_->newest_source;
   UnsafeCondition condition;
+  condition.cause = truncation ? EventCause::truncated_log : EventCause::offset_out_of_range;
   if (truncation) {
     condition.text = to_string(input) + " was truncated: " + to_string(*truncation);
     if (truncation->end_offset)
@@ -371,7 +376,8 @@ asio::awaitable<PartitionTask::Next> PartitionTask::handle_missing_records(
   }
   Result<InputPosition> position =
       co_await reset_position(services_->cluster, options_.owner, std::move(condition));
-  if (!position) co_return after(position.error());
+  if (!position)
+    co_return after(position.error(), reporter_.take_failure(EventCause::lookup_failed));
   if (truncation || *position < newest_source)
     state_->table.rewind(*position, *position < newest_source);
   input_.seek(*position);
@@ -381,14 +387,27 @@ asio::awaitable<PartitionTask::Next> PartitionTask::handle_missing_records(
   co_return Next::go_on;
 }
 
-PartitionTask::Next PartitionTask::after(const Error& error) {
+PartitionTask::Next PartitionTask::after(const Error& error, const ProcessorEvent& cause) {
   if (is_retriable(error)) {
     reporter_.note_busy();
-    reporter_.warn(error.text);
+    reporter_.warn(cause.cause, error);
     return Next::back_off;
   }
-  failure_ = Error{error.kind, to_string(options_.owner.input) + ": " + error.text};
+  fail(Error{error.kind, to_string(options_.owner.input) + ": " + error.text}, cause);
   return Next::take_over;
+}
+
+void PartitionTask::fail(Error error, ProcessorEvent cause) {
+  if (cause.action == EventAction::reported) cause = {cause.cause, error.text, EventAction::failed};
+  cause.partition = options_.owner.input.partition;
+  stop_cause_ = std::move(cause);
+  failure_ = std::move(error);
+}
+
+bool PartitionTask::fail_if_refused() {
+  const std::optional<ProcessorEvent>& refusal = services_->topics.refusal();
+  if (refusal) fail(Error{ErrorKind::refused, to_string(*refusal)}, *refusal);
+  return refusal.has_value();
 }
 
 }  // namespace fencepost::fencing

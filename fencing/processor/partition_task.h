@@ -48,6 +48,8 @@ class PartitionTask {
     return input_.position().offset;
   }
   [[nodiscard]] bool is_stopping() const { return stopping_.is_set(); }
+  // Why run() has returned an error.
+  [[nodiscard]] const ProcessorEvent& stop_cause() const { return stop_cause_; }
 
  private:
   using Next = NextAction;
@@ -55,7 +57,7 @@ class PartitionTask {
 
   asio::awaitable<bool> has_snapshot_partition();
   asio::awaitable<bool> take_over();
-  void after_failed_takeover(const Error& error);
+  void after_failed_takeover(const Error& error, const ProcessorEvent& cause);
   asio::awaitable<void> process();
   asio::awaitable<Next> step();
   asio::awaitable<Next> flush(bool is_last);
@@ -70,7 +72,9 @@ class PartitionTask {
   [[nodiscard]] bool is_flush_due() const;
   [[nodiscard]] bool can_fold_ahead() const;
   [[nodiscard]] bool is_topic_recreated() const;
-  Next after(const Error& error);
+  Next after(const Error& error, const ProcessorEvent& cause);
+  void fail(Error error, ProcessorEvent cause);
+  bool fail_if_refused();
 
   PartitionTaskOptions options_;
   std::shared_ptr<TaskServices> services_;
@@ -97,6 +101,7 @@ class PartitionTask {
   bool is_fold_slow_ = false;   // one step has overrun the last time slice by far
   bool is_lost_ = false;
   std::optional<Error> failure_;  // permanent
+  ProcessorEvent stop_cause_;
 };
 
 }  // namespace fencepost::fencing

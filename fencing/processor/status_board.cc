@@ -38,16 +38,19 @@ ProcessorStatus StatusBoard::read(Instant now) const {
       continue;
     if (call_ && now >= call_->since + stall_time) {
       shown.phase = PartitionPhase::stalled;
+      shown.last_cause = EventCause::slow_call;
       shown.last_error = std::string(call_->name) + " of partition " +
                          std::to_string(call_->partition) + " has blocked all partitions for " +
                          std::to_string(to_milliseconds(now - call_->since)) + " ms";
     } else if (row.stalls_at && now >= *row.stalls_at) {
       shown.phase = PartitionPhase::stalled;
-      if (!row.has_new_error)
-        shown.last_error = "still waiting for " + std::string(row.awaited) +
-                           (last_error_.empty() ? "" : "; the client last warned: " + last_error_);
+      if (row.has_new_error) continue;
+      shown.last_cause = EventCause::none;
+      shown.last_error = "still waiting for " + std::string(row.awaited) +
+                         (last_error_.empty() ? "" : "; the client last warned: " + last_error_);
     } else if (!row.flush_failure.empty()) {
       shown.phase = PartitionPhase::stalled;
+      shown.last_cause = EventCause::flushes_keep_failing;
       shown.last_error = row.flush_failure;
     }
   }

@@ -57,7 +57,7 @@ const Refusals::Refusal* StepRunner::refusal_of(const StepCall& step) const {
 template <class Call>
 StepResult StepRunner::run(const StepCall& step, const Call& call) {
   if (const auto* refusal = refusal_of(step); refusal != nullptr && !refusal->reason.empty())
-    return handle_bad(step, "a write was refused", refusal->reason);
+    return handle_bad(step, EventCause::write_refused, refusal->reason);
   StepContext context(options_, clock_, output_, step, pending_.steps);
   NewState state;
   try {
@@ -69,7 +69,8 @@ StepResult StepRunner::run(const StepCall& step, const Call& call) {
       throw std::logic_error("it set a timer and returned no state to store it with");
   } catch (...) {
     context.drop_output();
-    return handle_bad(step, step.record != nullptr ? "the fold failed" : "the callback failed",
+    return handle_bad(step,
+                      step.record != nullptr ? EventCause::fold_failed : EventCause::timer_failed,
                       current_exception_text());
   }
   return apply(step, std::move(state), context);
@@ -119,9 +120,9 @@ StepResult StepRunner::fold(const protocol::Record& record) {
     return options_.context_fold ? options_.context_fold(step.slot.state, input, context)
                                  : options_.fold(step.slot.state, input);
   };
-  const StepResult result = record_time_.failure
-                                ? handle_bad(step, "event_time failed", *record_time_.failure)
-                                : run(step, call);
+  const StepResult result =
+      record_time_.failure ? handle_bad(step, EventCause::event_time_failed, *record_time_.failure)
+                           : run(step, call);
   record_time_.offset = -1;
   if (result == StepResult::applied && options_.time.is_event_time)
     state_.time.observe(time_ms, options_.time);
@@ -133,7 +134,7 @@ StepResult StepRunner::apply(const StepCall& step, NewState state, const StepCon
   const std::size_t record_bytes = std::max(context.largest_output_bytes(), snapshot_bytes);
   if (record_bytes > record_bytes_max) {
     context.drop_output();
-    return handle_bad(step, "a write is too large",
+    return handle_bad(step, EventCause::write_too_large,
                       std::to_string(record_bytes) + " bytes do not fit into one Produce request");
   }
   if (state_.limits.is_suspect(snapshot_bytes) && state != step.slot.state) {
@@ -160,23 +161,26 @@ void StepRunner::count(const StepCall& step, std::size_t snapshot_bytes, bool is
   pending_.first_snapshot_bytes = snapshot_bytes;
 }
 
-StepResult StepRunner::handle_bad(const StepCall& step, const std::string& what,
+StepResult StepRunner::handle_bad(const StepCall& step, EventCause cause,
                                   const std::string& reason) {
   const BadStep bad{step.slot.key, step.record, step.slot.timer_ms, reason};
-  problem_ = what + describe_bad_step(bad);
+  ProcessorEvent event = problem_ = event_of(cause, bad);
   const BadRecordPolicy policy = options_.on_bad_record;
   const Refusals::Refusal* refusal = refusal_of(step);
   if (policy == BadRecordPolicy::stop || policy == BadRecordPolicy::pause) return StepResult::bad;
   if (policy == BadRecordPolicy::dead_letter) {
     add_dead_letter(step, bad, refusal != nullptr ? refusal->form : DeadLetterForm::whole);
-    warn_(problem_ + "; written to " + options_.dead_letters);
+    event.action = EventAction::dead_lettered;
+    event.topic = options_.dead_letters;
   } else if (refusal != nullptr && refusal->is_topic_missing) {
-    problem_ += "; the policy skip does not apply, since a mistyped topic would drop all input";
+    problem_.detail +=
+        "; the policy skip does not apply, since a mistyped topic would drop all input";
     return StepResult::bad;
   } else {
     pending_.skipped.add(bad);
-    warn_(problem_ + "; skipped");
+    event.action = EventAction::skipped;
   }
+  warn_(event);
   count(step, 0, true);
   if (step.record == nullptr)
     state_.table.put(step.slot, NewState(step.slot.state), StateTable::no_timer, step.source);

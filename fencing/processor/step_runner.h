@@ -37,7 +37,7 @@ struct StepCounts {
 // The options, the state and the counters must outlive it.
 class StepRunner {
  public:
-  using Warn = std::function<void(const std::string& text)>;  // about a bad record
+  using Warn = EventCallback;  // about a bad record
 
   StepRunner(const PartitionTaskOptions& options, PartitionState& state,
              ProcessorCounters& counters, WallClock clock, Warn warn);
@@ -55,7 +55,7 @@ class StepRunner {
   // INT64_MAX if no timer can fire.
   [[nodiscard]] std::int64_t next_timer_ms() const;
   // Names the step that was bad, and the reason.
-  [[nodiscard]] const std::string& problem() const { return problem_; }
+  [[nodiscard]] const ProcessorEvent& problem() const { return problem_; }
 
   // The steps since the last seal or rollback.
   [[nodiscard]] FlushSize size() const;
@@ -108,7 +108,7 @@ class StepRunner {
     Pending pending = {};
     OutputBuffer output = {};
     PartitionTime time = {};
-    std::string problem = {};
+    ProcessorEvent problem = {};
     std::size_t changed_keys = 0;
     InputPosition newest_change = -1;
     bool has_work = false;
@@ -123,7 +123,7 @@ class StepRunner {
   template <class Call>
   StepResult run(const StepCall& step, const Call& call);
   StepResult apply(const StepCall& step, NewState state, const StepContext& context);
-  StepResult handle_bad(const StepCall& step, const std::string& what, const std::string& reason);
+  StepResult handle_bad(const StepCall& step, EventCause cause, const std::string& reason);
   void add_dead_letter(const StepCall& step, const BadStep& bad, DeadLetterForm form);
   void count(const StepCall& step, std::size_t snapshot_bytes, bool is_bad);
   [[nodiscard]] const Refusals::Refusal* refusal_of(const StepCall& step) const;
@@ -138,7 +138,7 @@ class StepRunner {
   Sealed sealed_;
   RecordTime record_time_;
   Refusals refusals_;
-  std::string problem_;
+  ProcessorEvent problem_;
 };
 
 }  // namespace fencepost::fencing

@@ -33,6 +33,8 @@ struct PartitionTaskOptions {
   client::FetcherOptions fetcher = {};
   TimePolicy time = {};
   EventTimeFunction event_time = {};
+  // Gets the event behind each line that a partition or the TopicWatch logs.
+  EventCallback on_event = [](const ProcessorEvent&) {};
 };
 
 // Await fetcher.shut_down() after the last task has ended.
@@ -42,7 +44,7 @@ struct TaskServices {
                ProcessorCounters& used_counters)
       : cluster(used_cluster),
         fetcher(executor, used_cluster, fetcher_options(options)),
-        topics(executor, used_cluster, options.owner, options.log),
+        topics(executor, used_cluster, options.owner, options.log, options.on_event),
         board(used_board ? std::move(used_board) : std::make_shared<StatusBoard>()),
         counters(used_counters) {}
 

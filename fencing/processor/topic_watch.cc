@@ -40,13 +40,14 @@ client::Task<protocol::OffsetFetchResponse> fetch_offsets(client::GroupMember* g
 }  // namespace
 
 TopicWatch::TopicWatch(const asio::any_io_executor& executor, client::ClusterClient& cluster,
-                       const PartitionOwnerOptions& owner, LogCallback log)
+                       const PartitionOwnerOptions& owner, LogCallback log, EventCallback on_event)
     : cluster_(cluster),
       group_id_(owner.group_id),
       input_(owner.input.topic),
       snapshots_(owner.snapshots.topic),
       on_added_partitions_(owner.safety.on_added_partitions),
       log_(std::move(log)),
+      on_event_(std::move(on_event)),
       idle_(executor) {
   idle_.set();
 }
@@ -80,11 +81,11 @@ client::Task<PartitionCounts> TopicWatch::look_up() {
                              " partitions, so keys move to other partitions and start there "
                              "without their state";
     if (on_added_partitions_ == AddedPartitions::refuse) {
-      refusal_ = Error{ErrorKind::refused,
-                       text + "; to continue anyway, set the policy on_added_partitions to warn"};
-      co_return *refusal_;
+      refusal_ = ProcessorEvent{EventCause::added_partitions, text, EventAction::refused};
+      co_return Error{ErrorKind::refused, to_string(*refusal_)};
     }
     log_(LogLevel::warning, text);
+    on_event_({EventCause::added_partitions, text});
   }
   // Stale metadata may have fewer.
   input_partitions_ = std::max(before, counts->input);

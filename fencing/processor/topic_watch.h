@@ -19,7 +19,7 @@ class TopicWatch {
 
   // Uses the group, the topic names and the safety policy of `owner`.
   TopicWatch(const asio::any_io_executor& executor, client::ClusterClient& cluster,
-             const PartitionOwnerOptions& owner, LogCallback log);
+             const PartitionOwnerOptions& owner, LogCallback log, EventCallback on_event);
 
   // Returns when a lookup that began at `not_before` or later has ended. Callers share lookups.
   asio::awaitable<void> refresh(Instant not_before);
@@ -29,7 +29,7 @@ class TopicWatch {
   // The count to commit with offsets; 0 until a lookup has succeeded.
   [[nodiscard]] std::int32_t input_partitions() const { return input_partitions_; }
   // Set when the policy refuses partitions that were added to the input.
-  [[nodiscard]] const std::optional<Error>& refusal() const { return refusal_; }
+  [[nodiscard]] const std::optional<ProcessorEvent>& refusal() const { return refusal_; }
   // How often an idle partition commits, so that its offset and its transactional id do not expire.
   [[nodiscard]] Duration keep_alive_interval() const;
 
@@ -61,6 +61,7 @@ class TopicWatch {
   std::string snapshots_;
   AddedPartitions on_added_partitions_;
   LogCallback log_;
+  EventCallback on_event_;
   client::Event idle_;
   std::optional<Instant> refreshed_at_;  // when the last finished lookup began
   Result<PartitionCounts> counts_ = PartitionCounts();
@@ -69,7 +70,7 @@ class TopicWatch {
   bool has_seen_input_ = false;
   Instant input_check_at_{};
   std::optional<Instant> input_missing_since_;
-  std::optional<Error> refusal_;
+  std::optional<ProcessorEvent> refusal_;
   std::optional<std::int64_t> expiry_ms_;  // the shorter one of offsets and transactional ids
   std::map<std::string, OutputTopic> outputs_;
 };

@@ -235,6 +235,25 @@ TEST_CASE("Aliases, and settings that a Processor fulfils, cause no warning", "[
   CHECK(world.warnings.empty());
 }
 
+TEST_CASE("The stop cause names a bad record, and its error is made from it", "[processor]") {
+  ProcessorWorld world;
+  world.produce({"a=1", "b=!"});
+  CHECK(world.process() == "in-0: the fold failed at offset 1, key 'b': bad record");
+  const ProcessorEvent& stop = world.host->processor().stop_cause();
+  CHECK(stop.cause == EventCause::fold_failed);
+  CHECK(std::tie(stop.partition, stop.offset, stop.key) == std::tuple(0, 1, "b"));
+  CHECK(world.status().partitions.at(0).last_cause == stop.cause);
+}
+
+TEST_CASE("The stop cause names the condition that the safety policy refuses", "[processor]") {
+  ProcessorWorld world;
+  world.produce_and_process({"a=1"});
+  world.set_offset(99);
+  CHECK(mentions(world.process(), "set the policy on_data_loss"));
+  CHECK(world.host->processor().stop_cause().cause == EventCause::offset_out_of_range);
+  CHECK(world.host->processor().stop_cause().action == EventAction::refused);
+}
+
 TEST_CASE("A Processor does not fold its own snapshots", "[processor]") {
   ProcessorWorld world;
   world.options.input = "state";

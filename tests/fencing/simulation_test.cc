@@ -118,7 +118,7 @@ TEST_CASE("The report names the parts of a workload that never ran", "[simulatio
                                                      "the workload's timer callback"});
   CHECK(to_string(report).find("never ran: the workload's timer callback") != std::string::npos);
   options.workload.settings = {"time.mode=events"};
-  CHECK(simulate(options).failure.value().violation.starts_with("time.mode must be"));
+  CHECK(simulate(options).failure.value().violation.starts_with("time.mode has to be"));
 }
 
 TEST_CASE("Generated records keep their timestamps and headers", "[simulation]") {

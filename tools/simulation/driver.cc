@@ -148,7 +148,7 @@ std::string Driver::lag_of(const StateChecker& checker) {
     return std::ranges::any_of(reports, predicate);
   };
   if (fleet_.sink().is_failing(partition) && is_reported([](const auto& it) {
-        return it.last_error.find(Sink::error_text) != std::string::npos;
+        return it.last_cause == fencing::EventCause::commit_hook_failed;
       }))
     return {};
   if (context_.policies.on_bad_record == fencing::BadRecordPolicy::pause) {

@@ -75,20 +75,22 @@ bool start_behind_open_transaction(Driver& driver) {
   if (has_timeout) context.policies.recovery_timeout = seconds(10);
   driver.fleet().revive(0);
   if (!driver.wait(obstacle_time)) return false;
-  std::string diagnosis = driver.staff().recovery_failure();
+  fencing::ProcessorEvent diagnosis = driver.staff().recovery_failure();
   for (const fencing::PartitionStatus& it : status_of(driver, 0).partitions)
     if (!has_timeout && it.partition == 0 && it.phase == PartitionPhase::stalled)
-      diagnosis = it.last_error;
+      diagnosis = {it.last_cause, it.last_error};
   // A mismatch in another partition restarts the worker, and with it the time to a stall.
   const bool may_have_restarted = std::ranges::any_of(
       driver.checkers(), [](const StateChecker& it) { return it.may_lack_snapshots(); });
   // Under a quota, the takeover may not have read as far as the transaction yet.
-  const bool is_explained =
-      diagnosis.find("transaction") != std::string::npos || context.plan.has_quotas;
+  const bool is_explained = diagnosis.cause == fencing::EventCause::open_transaction ||
+                            diagnosis.cause == fencing::EventCause::unstable_offset ||
+                            context.plan.has_quotas;
   if (!is_explained && !may_have_restarted)
-    context.findings.report_wrong_state(fmt::format(
-        "a takeover behind an open transaction {}: {:?}",
-        has_timeout ? "does not fail with its cause" : "is not reported as stalled", diagnosis));
+    context.findings.report_wrong_state(
+        fmt::format("a takeover behind an open transaction {}: {:?}",
+                    has_timeout ? "does not fail with its cause" : "is not reported as stalled",
+                    diagnosis.detail));
   context.findings.reach(stall_path);
   context.policies.recovery_timeout.reset();
   return true;

@@ -2,7 +2,10 @@
 
 #include <algorithm>
 
+#include "protocol/messages/consumer_group_heartbeat.h"
 #include "protocol/messages/fetch.h"
+#include "protocol/messages/heartbeat.h"
+#include "protocol/messages/sync_group.h"
 #include "tools/simulation/fence_checker.h"
 #include "tools/simulation/frames.h"
 
@@ -21,6 +24,21 @@ void hide_owned_partitions(const SharedBytes& request, SharedBytes& response) {
   response = protocol::encode_response(joined, api_version_in(request),
                                        load_big_endian<std::int32_t>(response.data()))
                  ->flatten();
+}
+
+protocol::ErrorCode membership_error(const SharedBytes& request, const SharedBytes& response) {
+  switch (api_key_in(request)) {
+    case protocol::ApiKey::join_group:
+      return response_in<protocol::JoinGroupResponse>(request, response).error_code;
+    case protocol::ApiKey::sync_group:
+      return response_in<protocol::SyncGroupResponse>(request, response).error_code;
+    case protocol::ApiKey::heartbeat:
+      return response_in<protocol::HeartbeatResponse>(request, response).error_code;
+    case protocol::ApiKey::consumer_group_heartbeat:
+      return response_in<protocol::ConsumerGroupHeartbeatResponse>(request, response).error_code;
+    default:
+      return protocol::ErrorCode::none;
+  }
 }
 
 }  // namespace
@@ -43,8 +61,11 @@ WireTap Fleet::tap(int worker) {
       context_.findings.violate(worker_name(worker) + " asks for more than fetch.max.bytes");
     on_request_(worker, api_key_in(request));
   };
-  tap.on_response = [this, checker](const SharedBytes& request, SharedBytes& response) {
+  tap.on_response = [this, worker, checker](const SharedBytes& request, SharedBytes& response) {
     checker->on_response(request, response);
+    if (context_.plan.has_static_members &&
+        membership_error(request, response) == protocol::ErrorCode::fenced_instance_id)
+      slot(worker).is_instance_fenced = true;
     if (context_.plan.has_hasty_leader && api_key_in(request) == protocol::ApiKey::join_group)
       hide_owned_partitions(request, response);
   };
@@ -77,17 +98,21 @@ fencing::ProcessorSettings Fleet::settings_of(int worker) {
 void Fleet::on_log(int worker, fencing::LogLevel level, const std::string& line) {
   Slot& it = slot(worker);
   context_.trace(worker_name(worker) + "  " + line);
-  operator_.judge_log(worker, it.policies, line);
   if (level != fencing::LogLevel::warning) return;
-  if (line.find("Flushes are now limited") != std::string::npos) it.has_warned_of_slow_flush = true;
   if (++it.warnings >
       warnings_at_once_max + (context_.now() - it.started) / std::chrono::seconds(1))
     context_.findings.violate(worker_name(worker) + " floods its log: " + line);
 }
 
+void Fleet::on_event(int worker, const fencing::ProcessorEvent& event) {
+  operator_.judge_event(worker, slot(worker).policies, event);
+  if (event.cause == fencing::EventCause::slow_flush) slot(worker).has_warned_of_slow_flush = true;
+}
+
 void Fleet::start(int worker) {
   slot(worker) = {nullptr, slot(worker).down_until, context_.policies, context_.now()};
   fencing::ProcessorSettings settings = settings_of(worker);
+  settings.processor.task.on_event = std::bind_front(&Fleet::on_event, this, worker);
   const std::uint64_t seed = Random(context_.plan.seed).next() + 1'000 * processes_.size();
   settings.processor.membership.seed = settings.processor.task.owner.pipeline.seed = seed;
   context_.trace(worker_name(worker) + "  starts");
@@ -112,7 +137,8 @@ void Fleet::supervise() {
   for (int worker = 0; worker < context_.plan.workers; ++worker) {
     if (const HostedProcessor* it = process(worker); it != nullptr && it->result()) {
       if (!it->result()->ok())
-        operator_.judge_exit(worker, slot(worker).policies, it->result()->error());
+        operator_.judge_exit(worker, slot(worker).policies, it->processor().stop_cause(),
+                             it->result()->error().text, slot(worker).is_instance_fenced);
       retire(worker);
     }
     if (process(worker) == nullptr && context_.now() >= slot(worker).down_until) start(worker);

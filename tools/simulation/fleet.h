@@ -47,6 +47,7 @@ class Fleet {
     Instant started{};
     int warnings = 0;
     bool has_warned_of_slow_flush = false;
+    bool is_instance_fenced = false;
   };
 
   Slot& slot(int worker) { return slots_.at(static_cast<std::size_t>(worker)); }
@@ -54,6 +55,7 @@ class Fleet {
   WireTap tap(int worker);
   fencing::ProcessorSettings settings_of(int worker);
   void on_log(int worker, fencing::LogLevel level, const std::string& line);
+  void on_event(int worker, const fencing::ProcessorEvent& event);
   void retire(int worker);
 
   Context& context_;

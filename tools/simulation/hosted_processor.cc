@@ -33,6 +33,10 @@ class HostedProcessor::Gate : public client::Transport,
                                                       const std::string& line) {
       if (!is_killed) log(level, line);
     };
+    options.task.on_event = [this,
+                             next = options.task.on_event](const fencing::ProcessorEvent& it) {
+      if (!is_killed) next(it);
+    };
     return options;
   }
   // A permanent error, so that the coroutines of a killed process end without retries.

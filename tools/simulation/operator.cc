@@ -1,123 +1,119 @@
 #include "tools/simulation/operator.h"
 
 #include <algorithm>
-#include <array>
 
 namespace fencepost::simulation {
 
 namespace {
 
 using fencing::BadRecordPolicy;
+using fencing::EventAction;
+using fencing::EventCause;
 using fencing::OffsetReset;
+using fencing::ProcessorEvent;
 
-constexpr std::string_view mismatch_text = " do not match the checksum";
-constexpr std::string_view growth_text = "has grown from";
-
-// Paths that show only in a worker's log or exit message: a part of the text, and the path.
-constexpr auto logged_paths = std::to_array<std::pair<std::string_view, const char*>>({
-    {"a transaction is open on", "takeover: waited for an open transaction"},
-    {"holds the offset", "takeover: waited for an unstable offset"},
-    {"delete.retention.ms", "takeover: outlasted delete.retention.ms and was repeated"},
-    {"unverified: the offset is behind", "takeover: unverified, as the offset lags"},
-    {"unverified: the group has no", "takeover: unverified, as the offset is gone"},
-    {"is stale", "reader: stale leader recognized"},
-    {"given up, fenced", "fence: flush at revocation refused"},
-    {"by the policy on_missing_offset", "policy: continued without an offset after a refusal"},
-    {"by the policy on_data_loss", "policy: continued after data loss and a refusal"},
-    {growth_text, "policy: added partition reported"},
-    {"on_added_partitions", "policy: added partition refused"},
-    {"a write was refused at", "bad record: refused by a topic"},
-    {"the callback failed", "bad record: a timer"},
-    {"the partition is paused", "bad record: partition paused"},
-    {"; skipped", "bad record: skipped"},
-    {"; written to", "bad record: written as a dead letter"},
-    {"no input record is at fault", "flush: waited for a wrong clock"},
-    {"before_commit failed", "flush: rolled back for the commit hook"},
-});
 constexpr const char* mismatch_path = "takeover: checksum mismatch refused";
 constexpr const char* stop_path = "bad record: worker stopped";
 constexpr const char* timeout_path = "takeover: given up after recovery_timeout";
 
-bool has(const std::string& text, std::string_view part) {
-  return text.find(part) != std::string::npos;
-}
-
-void note_paths(Findings& findings, const std::string& text) {
-  for (const auto& [part, path] : logged_paths)
-    if (has(text, part)) findings.reach(path);
-}
-
-std::string prefix_of(const StateChecker& checker) {
-  return fmt::format("{}-{}: ", input_topic, checker.partition());
+// Notes the paths that show only in a worker's events.
+void note_paths(Findings& findings, const ProcessorEvent& event) {
+  const EventCause cause = event.cause;
+  const EventAction action = event.action;
+  findings.reach("takeover: waited for an open transaction", cause == EventCause::open_transaction);
+  findings.reach("takeover: waited for an unstable offset", cause == EventCause::unstable_offset);
+  findings.reach("takeover: outlasted delete.retention.ms and was repeated",
+                 cause == EventCause::slow_recovery);
+  findings.reach("takeover: unverified, as the offset lags",
+                 action == EventAction::unverified && cause == EventCause::offset_behind);
+  findings.reach("takeover: unverified, as the offset is gone",
+                 action == EventAction::unverified && cause == EventCause::missing_offset);
+  findings.reach("reader: stale leader recognized", cause == EventCause::stale_leader);
+  findings.reach("fence: flush at revocation refused",
+                 action == EventAction::given_up && cause == EventCause::flush_fenced);
+  findings.reach("policy: continued without an offset after a refusal",
+                 action == EventAction::resumed && cause == EventCause::missing_offset);
+  findings.reach("policy: continued after data loss and a refusal",
+                 action == EventAction::resumed && cause != EventCause::missing_offset);
+  findings.reach("policy: added partition reported", cause == EventCause::added_partitions);
+  findings.reach("policy: added partition refused",
+                 action == EventAction::refused && cause == EventCause::added_partitions);
+  findings.reach("bad record: refused by a topic",
+                 cause == EventCause::write_refused && event.offset >= 0);
+  findings.reach("bad record: a timer", cause == EventCause::timer_failed);
+  findings.reach("bad record: partition paused", action == EventAction::paused);
+  findings.reach("bad record: skipped", action == EventAction::skipped);
+  findings.reach("bad record: written as a dead letter", action == EventAction::dead_lettered);
+  findings.reach("flush: waited for a wrong clock", cause == EventCause::timestamp_refused);
+  findings.reach("flush: rolled back for the commit hook", cause == EventCause::commit_hook_failed);
 }
 
 }  // namespace
 
 Operator::Operator(Context& context, std::vector<StateChecker>& checkers)
     : context_(context), checkers_(checkers) {
-  for (const auto& [part, path] : logged_paths) context.findings.reach(path, false);
+  note_paths(context.findings, {});
   for (const char* path : {mismatch_path, stop_path, timeout_path})
     context.findings.reach(path, false);
 }
 
-void Operator::judge_log(int worker, const Policies& policies, const std::string& line) {
-  note_paths(context_.findings, line);
-  if (has(line, growth_text)) {
+void Operator::judge_event(int worker, const Policies& policies, const ProcessorEvent& event) {
+  const std::string line = to_string(event);
+  note_paths(context_.findings, event);
+  if (event.cause == EventCause::added_partitions) {
     judge_added_partition(worker, line);
-    if (policies.safety.on_added_partitions == fencing::AddedPartitions::refuse &&
-        !has(line, "on_added_partitions"))
+    if (policies.safety.on_added_partitions == fencing::AddedPartitions::refuse)
       context_.findings.violate(worker_name(worker) + " must refuse, but only warns: " + line);
-  } else if (has(line, mismatch_text)) {
-    StateChecker* checker = judge_mismatch(worker, line);
+  } else if (event.cause == EventCause::checksum_mismatch) {
+    StateChecker* checker = judge_mismatch(worker, event);
     if (policies.safety.on_data_loss == OffsetReset::refuse)
       context_.findings.violate(worker_name(worker) + " must refuse, but only warns: " + line);
     else if (checker != nullptr)
       checker->excuse();
-  } else if (has(line, "the state is unverified")) {
+  } else if (event.action == EventAction::unverified) {
     for (StateChecker& it : checkers_)
-      if (it.may_lack_snapshots() && line.starts_with(prefix_of(it))) it.excuse();
+      if (it.may_lack_snapshots() && it.partition() == event.partition) it.excuse();
   }
 }
 
-void Operator::judge_exit(int worker, const Policies& policies, const Error& error) {
-  const std::string& text = error.text;
+void Operator::judge_exit(int worker, const Policies& policies, const ProcessorEvent& stop,
+                          const std::string& text, bool is_instance_fenced) {
   Findings& findings = context_.findings;
   fencing::SafetyPolicy& safety = context_.policies.safety;
   context_.trace(worker_name(worker) + "  exits: " + text);
-  note_paths(findings, text);
-  if (has(text, mismatch_text)) {
-    findings.reach(mismatch_path, judge_mismatch(worker, text) != nullptr);
+  note_paths(findings, stop);
+  if (stop.cause == EventCause::checksum_mismatch) {
+    findings.reach(mismatch_path, judge_mismatch(worker, stop) != nullptr);
     safety.on_data_loss = OffsetReset::earliest;
-  } else if (has(text, growth_text) &&
+  } else if (stop.cause == EventCause::added_partitions &&
              policies.safety.on_added_partitions == fencing::AddedPartitions::refuse) {
     judge_added_partition(worker, text);
     safety.on_added_partitions = fencing::AddedPartitions::warn;
-  } else if (has(text, "on_missing_offset")) {
+  } else if (stop.cause == EventCause::missing_offset) {
     judge_missing_offset(worker, text);
-  } else if (expects_truncation_ && has(text, "truncated")) {
+  } else if (expects_truncation_ && stop.cause == EventCause::truncated_log) {
     safety.on_data_loss = OffsetReset::earliest;
-  } else if (context_.plan.has_static_members && has(text, "FENCED_INSTANCE_ID")) {
+  } else if (is_instance_fenced && stop.cause == EventCause::group_failed) {
     findings.permitted.insert("a late join request fences a static member, which restarts");
-  } else if (policies.recovery_timeout && error.kind == ErrorKind::stalled) {
+  } else if (policies.recovery_timeout && stop.action == EventAction::timed_out) {
     findings.reach(timeout_path);
-    recovery_failure_ = text;
-  } else if (policies.on_bad_record == BadRecordPolicy::stop && note_bad_record(text)) {
+    recovery_failure_ = stop;
+  } else if (policies.on_bad_record == BadRecordPolicy::stop && note_bad_record(stop)) {
     findings.reach(stop_path);
-  } else if (!expects_retention_ || !has(text, "cleanup.policy")) {
+  } else if (!expects_retention_ || stop.cause != EventCause::not_compacted) {
     findings.violate(worker_name(worker) + " exits: " + text);
   }
 }
 
 // Returns the partition's checker if the alarm has a cause.
-StateChecker* Operator::judge_mismatch(int worker, const std::string& text) {
+StateChecker* Operator::judge_mismatch(int worker, const ProcessorEvent& event) {
   for (StateChecker& it : checkers_) {
-    if (!it.may_lack_snapshots() ||
-        !has(text, fmt::format("{}-{}{}", snapshot_topic, it.partition(), mismatch_text)))
-      continue;
+    if (!it.may_lack_snapshots() || it.partition() != event.partition) continue;
     mismatches_.insert(it.partition());
     return &it;
   }
-  context_.findings.report_wrong_state(worker_name(worker) + " raises a false alarm: " + text);
+  context_.findings.report_wrong_state(worker_name(worker) +
+                                       " raises a false alarm: " + to_string(event));
   return nullptr;
 }
 
@@ -137,12 +133,12 @@ void Operator::judge_missing_offset(int worker, const std::string& text) {
     findings.report_wrong_state(worker_name(worker) + " exits: " + text);
 }
 
-// Returns whether the text names a bad record by its topic, partition, offset and key.
-bool Operator::note_bad_record(const std::string& text) {
+// Returns whether the event names a bad record by its partition, offset and key.
+bool Operator::note_bad_record(const ProcessorEvent& event) {
   for (const StateChecker& checker : checkers_) {
     for (const protocol::Record* it : checker.bad_records()) {
-      if (!text.starts_with(prefix_of(checker)) ||
-          !has(text, fmt::format("at offset {}, key '{}'", it->offset, it->key->text())))
+      if (event.partition != checker.partition() || event.offset != it->offset ||
+          event.key != it->key->text())
         continue;
       if (!stopped_at_) stopped_at_ = BadOffset{checker.partition(), it->offset};
       return true;

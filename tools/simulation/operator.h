@@ -1,4 +1,4 @@
-// Reads the workers' logs and exit messages. An alarm or a refusal without a cause is a violation;
+// Judges the workers' events and stop causes. An alarm or a refusal without a cause is a violation;
 // after one with a cause, the operator relaxes the policy as the manual says.
 #pragma once
 
@@ -17,8 +17,10 @@ class Operator {
   Operator(Context& context, std::vector<StateChecker>& checkers);
 
   // `policies` are those with which that worker was started.
-  void judge_log(int worker, const Policies& policies, const std::string& line);
-  void judge_exit(int worker, const Policies& policies, const Error& error);
+  void judge_event(int worker, const Policies& policies, const fencing::ProcessorEvent& event);
+  // `text` is only quoted. `is_instance_fenced`: the group has sent the worker FENCED_INSTANCE_ID.
+  void judge_exit(int worker, const Policies& policies, const fencing::ProcessorEvent& stop,
+                  const std::string& text, bool is_instance_fenced);
   // Skips a bad record that has stopped a worker, once everything before it is committed.
   void supervise();
   // Describes such a record while it has not been skipped; otherwise empty.
@@ -34,8 +36,10 @@ class Operator {
   [[nodiscard]] bool misses_added_partition() const;
   // The partitions whose checksum did not match since the last call.
   std::set<int> take_mismatches() { return std::exchange(mismatches_, {}); }
-  // The message of the last worker that gave up a takeover; empty if none did.
-  [[nodiscard]] const std::string& recovery_failure() const { return recovery_failure_; }
+  // The stop cause of the last worker that gave up a takeover; empty if none did.
+  [[nodiscard]] const fencing::ProcessorEvent& recovery_failure() const {
+    return recovery_failure_;
+  }
 
  private:
   struct BadOffset {
@@ -43,9 +47,9 @@ class Operator {
     std::int64_t offset = 0;
   };
 
-  StateChecker* judge_mismatch(int worker, const std::string& text);
+  StateChecker* judge_mismatch(int worker, const fencing::ProcessorEvent& event);
   void judge_added_partition(int worker, const std::string& text);
-  bool note_bad_record(const std::string& text);
+  bool note_bad_record(const fencing::ProcessorEvent& event);
   void judge_missing_offset(int worker, const std::string& text);
 
   Context& context_;
@@ -56,7 +60,7 @@ class Operator {
   bool awaits_added_partition_ = false;
   std::optional<BadOffset> stopped_at_;
   std::set<int> mismatches_;
-  std::string recovery_failure_;
+  fencing::ProcessorEvent recovery_failure_;
 };
 
 }  // namespace fencepost::simulation
