@@ -9,6 +9,7 @@
 #include <csignal>
 #include <iostream>
 
+#include "client/routing/retry.h"
 #include "client/system_clock.h"
 #include "fencing/processor/settings.h"
 #include "fencing/topic_check.h"
@@ -88,18 +89,23 @@ class Processor::Runtime {
   // Brokers that start with the application get the request timeout to come up.
   client::Task<void> check_topic(std::string topic) {
     const Duration patience = data_client_->options().connection.request_timeout;
-    const Instant deadline = clock_.now() + patience;
+    client::Backoff backoff({.time_max = patience,
+                             .backoff_first = start_backoff,
+                             .backoff_max = start_backoff,
+                             .repeat_unknown_outcome = true},
+                            clock_.now(), 0);
     for (bool is_first = true;; is_first = false) {
       const Result<PartitionCounts> counts =
           co_await count_partitions(*data_client_, options_.input, topic);
       if (counts) co_return Result<void>();
-      if (!is_retriable(counts.error()) || clock_.now() >= deadline) co_return counts.error();
+      const std::optional<Instant> again = backoff.after(counts.error(), clock_.now());
+      if (!again) co_return counts.error();
       board_->set_error(counts.error().text);
       if (is_first)
         options_.log(LogLevel::warning, counts.error().text + "; waiting up to " +
                                             std::to_string(to_milliseconds(patience)) +
                                             " ms for a broker");
-      co_await clock_.sleep_until(clock_.now() + start_backoff);
+      co_await clock_.sleep_until(*again);
     }
   }
 

@@ -7,7 +7,7 @@
 
 #include "client/admin/partitions.h"
 #include "client/consumer/reader.h"
-#include "client/routing/explained.h"
+#include "client/routing/retry.h"
 #include "protocol/messages/list_offsets.h"
 
 namespace fencepost::client {
@@ -95,8 +95,14 @@ std::map<std::int32_t, BoundsByPartition> bounds_by_leader(
 Task<BoundsByPartition> list_log_bounds(ClusterClient& cluster,
                                         std::set<TopicPartition> partitions) {
   BoundsByPartition all;
+  Clock& clock = cluster.clock();
+  Backoff backoff({.backoff_first = bounds_backoff, .backoff_max = bounds_backoff}, clock.now(), 0);
   for (int attempt = 0; attempt < bounds_attempts_max && !partitions.empty(); ++attempt) {
-    if (attempt > 0) co_await cluster.clock().sleep_until(cluster.clock().now() + bounds_backoff);
+    if (attempt > 0) {
+      const auto again = backoff.after(protocol::ErrorCode::not_leader_or_follower, clock.now());
+      if (!again) break;
+      co_await clock.sleep_until(*again);
+    }
     std::vector<std::string> topics = topic_names(partitions);
     const auto metadata = co_await cluster.refresh_metadata(std::move(topics));
     if (!metadata) co_return metadata.error();

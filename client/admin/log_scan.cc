@@ -18,17 +18,25 @@ constexpr int last_fetch_with_topic_names = 12;
 constexpr std::int64_t scan_first_fetch_bytes = 64 << 10;
 constexpr std::int64_t scan_fetch_bytes_max = 1 << 20;
 
+protocol::FetchRequest scan_request(const std::map<TopicPartition, WantedBatches>& wanted,
+                                    IsolationLevel isolation_level) {
+  FetchSession::Partitions partitions;
+  for (const auto& [partition, batches] : wanted) {
+    partitions[partition].fetch_offset = batches.offset;
+    partitions[partition].partition_max_bytes = batches.bytes_max;
+  }
+  protocol::FetchRequest request;
+  request.isolation_level = static_cast<std::int8_t>(isolation_level);
+  FetchSession().fill(partitions, &request);
+  request.session_epoch = -1;  // opens no session
+  return request;
+}
+
 Task<protocol::FetchResponse> fetch_unfiltered(ClusterClient& cluster, TopicPartition partition,
                                                std::int64_t offset, std::int32_t bytes_max,
                                                IsolationLevel isolation_level) {
-  protocol::FetchRequest request;
-  request.isolation_level = static_cast<std::int8_t>(isolation_level);
-  auto& topic = request.topics.emplace_back();
-  topic.topic = partition.topic;
-  auto& wanted = topic.partitions.emplace_back();
-  wanted.partition = partition.partition;
-  wanted.fetch_offset = offset;
-  wanted.partition_max_bytes = bytes_max;
+  const protocol::FetchRequest request =
+      scan_request({{partition, {offset, bytes_max}}}, isolation_level);
   Attempt<protocol::FetchResponse> attempt = [&, is_retry = false](bool) mutable {
     CallOptions call;
     call.version_max = last_fetch_with_topic_names;
@@ -110,16 +118,7 @@ asio::awaitable<std::map<TopicPartition, FetchedBatches>> fetch_stable_together(
     ClusterClient& cluster, std::map<TopicPartition, WantedBatches> wanted) {
   std::map<TopicPartition, FetchedBatches> fetched;
   if (wanted.empty()) co_return fetched;
-  protocol::FetchRequest request;
-  request.isolation_level = static_cast<std::int8_t>(IsolationLevel::read_committed);
-  for (const auto& entry : wanted) {
-    if (request.topics.empty() || request.topics.back().topic != entry.first.topic)
-      request.topics.emplace_back().topic = entry.first.topic;
-    auto& partition = request.topics.back().partitions.emplace_back();
-    partition.partition = entry.first.partition;
-    partition.fetch_offset = entry.second.offset;
-    partition.partition_max_bytes = entry.second.bytes_max;
-  }
+  protocol::FetchRequest request = scan_request(wanted, IsolationLevel::read_committed);
   CallOptions call;
   call.version_max = last_fetch_with_topic_names;
   const Result<protocol::FetchResponse> response =

@@ -190,6 +190,10 @@ client::Task<std::int32_t> TopicWatch::output_partitions(std::string topic, std:
   OutputTopic& known = outputs_[topic];
   if (known.partitions >= needed && begin < known.checked_at + interval) co_return known.partitions;
   known.checked_at = begin;
+  constexpr Duration pause = milliseconds(500);
+  client::Backoff backoff(
+      {.time_max = new_topic_delay + pause, .backoff_first = pause, .backoff_max = pause}, begin,
+      0);
   while (true) {
     std::vector<std::string> topics(1, topic);
     const Result<protocol::MetadataResponse> metadata =
@@ -198,18 +202,14 @@ client::Task<std::int32_t> TopicWatch::output_partitions(std::string topic, std:
     // If a known topic is gone, Produce says so.
     if (known.partitions >= needed) co_return known.partitions;
     if (!metadata) co_return metadata.error();
-    if (known.partitions > 0) {
-      if (clock.now() >= begin + new_topic_delay) co_return known.partitions;
-      co_await clock.sleep_until(clock.now() + milliseconds(500));
-      continue;
-    }
     protocol::ErrorCode code = protocol::ErrorCode::leader_not_available;
     for (const auto& it : metadata->topics)
       if (it.name == topic && it.error_code != protocol::ErrorCode::none) code = it.error_code;
-    if (!client::is_missing(code))
+    if (known.partitions == 0 && !client::is_missing(code))
       co_return client::error_of("Metadata of output topic '" + escape_controls(topic) + "'", code);
-    if (clock.now() >= begin + new_topic_delay) co_return 0;
-    co_await clock.sleep_until(clock.now() + milliseconds(500));
+    const auto again = backoff.after(protocol::ErrorCode::unknown_topic_or_partition, clock.now());
+    if (!again) co_return known.partitions;
+    co_await clock.sleep_until(*again);
   }
 }
 
