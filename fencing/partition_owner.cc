@@ -84,6 +84,11 @@ Task<TakenOver> PartitionOwner::fence_and_read() {
   client::ProducerOutcome taken = co_await producer_.init(options_.recovery.should_stop);
   if (!taken.ok()) co_return client::error_of(taken);
   taken = co_await find_true_leader(producer_, options_);
+  if (taken.error_code == protocol::ErrorCode::invalid_timestamp) {
+    const Error error = client::error_of(taken);
+    co_return options_.recovery.fail(
+        error.kind, {EventCause::timestamp_refused, error.text, EventAction::failed});
+  }
   if (!taken.ok()) co_return client::error_of(taken);
   // Stale metadata can still lead to a deposed leader, whose log ends before that write.
   options_.recovery.replicated_offset = producer_.acknowledged_offset(options_.snapshots);

@@ -197,6 +197,8 @@ TEST_CASE("After a failed hook nothing is committed, and the records are folded 
   CHECK(world.offset() == -1);
   CHECK(world.status().partitions.at(0).phase == PartitionPhase::stalled);
   CHECK(mentions(world.warnings, "before_commit failed for offset 2"));
+  CHECK(mentions(world.status().partitions.at(0).last_error, "the sink is down"));
+  CHECK(world.status().partitions.at(0).last_cause == EventCause::commit_hook_failed);
   CHECK(std::ranges::count(world.warnings, '\n') == 2);
   is_down = false;
   world.wait();
