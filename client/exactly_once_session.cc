@@ -24,8 +24,6 @@ constexpr Duration session_leave_timeout = std::chrono::seconds(5);
 // Batches grow while the handler needs less than this, so that a slow one does not time out.
 constexpr Duration handler_time_aim = milliseconds(100);
 constexpr std::size_t first_batch_records_max = 500;
-// `timeout`, and a terminal with a wrapper script, send one request to stop as two signals.
-constexpr Duration repeated_signal_grace = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -51,8 +49,6 @@ class ExactlyOnceSession::State {
   Status transact(Lock& lock, const Handler& handler, const std::vector<CommittedOffset>& offsets);
   void call_handler(Lock& lock, const Handler& handler);
   Status recover(Lock& lock, const Status& failure);
-  void listen_for_signals();
-  asio::awaitable<void> stop_listening();
   void note_stop() {
     is_stopping_ = true;
     receiver_.wake();
@@ -63,7 +59,6 @@ class ExactlyOnceSession::State {
   Runtime runtime_;
   Sender sender_{runtime_};
   Receiver receiver_{runtime_};
-  std::optional<asio::signal_set> signals_;
   Batch batch_;
   std::size_t records_max_ = first_batch_records_max;
   std::optional<Instant> failing_since_;
@@ -78,7 +73,7 @@ Status ExactlyOnceSession::State::run(const Handler& handler) {
   if (topics_.empty() || !handler)
     return failed(NextStep::fix, "a session needs at least one topic and a handler");
   if (std::exchange(has_run_, true)) return failed(NextStep::fix, "the session is running already");
-  if (stops_on_signals_) listen_for_signals();
+  if (stops_on_signals_) runtime_.host().on_stop_signal([this] { note_stop(); });
   // This ends the transaction of a predecessor, which would hold up the offsets.
   Status status = sender_.init(lock, [this] { return is_stopping_; });
   if (status.ok()) status = receiver_.subscribe(lock, topics_, {});
@@ -87,7 +82,6 @@ Status ExactlyOnceSession::State::run(const Handler& handler) {
   if (const Status left = receiver_.leave(lock, session_leave_timeout); !left)
     runtime_.cluster().warn("leaving", left.text);
   runtime_.stop(lock);
-  signals_.reset();
   if (thrown_) std::rethrow_exception(thrown_);
   return status;
 }
@@ -161,21 +155,6 @@ Status ExactlyOnceSession::State::recover(Lock& lock, const Status& failure) {
       std::clamp((runtime_.clock().now() - begin) / 2, milliseconds(20), milliseconds(1000));
   runtime_.monitor()->wait(lock, pause, [this] { return is_stopping_; });
   return {};
-}
-
-void ExactlyOnceSession::State::listen_for_signals() {
-  signals_.emplace(runtime_.executor(), SIGINT, SIGTERM);
-  signals_->async_wait([this](const asio::error_code& error, int) {
-    if (error) return;
-    note_stop();
-    runtime_.spawn(stop_listening());
-  });
-}
-
-asio::awaitable<void> ExactlyOnceSession::State::stop_listening() {
-  const Instant end = runtime_.clock().now() + repeated_signal_grace;
-  co_await runtime_.clock().sleep_until(end);
-  signals_.reset();
 }
 
 ExactlyOnceSession::ExactlyOnceSession(std::vector<std::string> topics,

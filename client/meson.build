@@ -88,6 +88,7 @@ client_blocking_lib = static_library('client_blocking', files(
   'blocking/batch_writer.cc',
   'blocking/client_settings.cc',
   'blocking/delivery.cc',
+  'blocking/host.cc',
   'blocking/monitor.cc',
   'blocking/receiver.cc',
   'blocking/runtime.cc',

@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include <openssl/rand.h>
 #include "client/network/frame_memory.h"
 #include "client/network/protocol_advice.h"
 #include "client/network/socks5.h"
@@ -356,6 +357,12 @@ Task<std::unique_ptr<Channel>> TcpTransport::open_channel(std::string host, int 
     if (!established) co_return established.error();
   }
   co_return std::unique_ptr<Channel>(std::move(channel));
+}
+
+std::uint64_t TcpTransport::entropy() {
+  std::uint64_t number = 0;
+  CHECK(RAND_bytes(reinterpret_cast<unsigned char*>(&number), sizeof number) == 1);
+  return number;
 }
 
 }  // namespace fencepost::client

@@ -42,6 +42,7 @@ class TcpTransport : public Transport {
   Task<std::unique_ptr<Channel>> connect_at(const std::string& host, int port,
                                             const std::string& ip_address) override;
   Directory* directory() override { return directory_.get(); }
+  std::uint64_t entropy() override;
 
  private:
   Task<std::unique_ptr<Channel>> open_channel(std::string host, int port, std::string ip_address);

@@ -83,7 +83,6 @@ ClientSettings resolve_settings(const ClientOptions& options, ClientRole role) {
   // The group's generation does the fencing (KIP-447), so any unique id is safe.
   std::optional<std::string>& id = settings.sender.producer.transactional_id;
   if (role == ClientRole::session && !id.has_value()) {
-    id = settings.receiver.membership.member.group_id + "-" + to_string(unique_id());
     if (settings.sender.producer.enables_two_phase_commit)
       reader.fail(invalid_argument(
           "transaction.two.phase.commit.enable needs a transactional.id, or nobody could end the "

@@ -19,14 +19,22 @@ Lock Monitor::enter_first() {
 }
 
 bool Monitor::wait(Lock& lock, Duration timeout, const std::function<bool()>& condition) {
+  const auto is_over = [&] { return is_closed_ || condition(); };
+  if (scheduler_ != nullptr) {
+    lock.unlock();
+    scheduler_->block(timeout, is_over);
+    lock.lock();
+    return condition();
+  }
   Waiter waiter{condition};
   waiters_.push_back(&waiter);
-  waiter.woken.wait_for(lock, timeout, [&] { return is_closed_ || condition(); });
+  waiter.woken.wait_for(lock, timeout, is_over);
   std::erase(waiters_, &waiter);
   return condition();
 }
 
 void Monitor::notify() {
+  if (scheduler_ != nullptr) scheduler_->notify();
   for (Waiter* waiter : waiters_)
     if (is_closed_ || waiter->condition()) waiter->woken.notify_one();
 }

@@ -18,10 +18,26 @@ using Lock = std::unique_lock<std::mutex>;
 // A caller's timeout, limited so that no sum of times overflows.
 Duration bounded(std::chrono::milliseconds timeout);
 
+// Stands in for the operating system's scheduler. Only one thread or handler runs at a time.
+class Scheduler {
+ public:
+  virtual ~Scheduler() = default;
+  // Lets other threads and handlers run before a call.
+  virtual void preempt() = 0;
+  // Suspends the calling thread until the timeout has passed, or until the condition holds when the
+  // thread gets its turn.
+  virtual void block(Duration timeout, const std::function<bool()>& condition) = 0;
+  // Gives a turn to the threads whose condition holds now.
+  virtual void notify() = 0;
+};
+
 class Monitor {
  public:
+  explicit Monitor(Scheduler* scheduler = nullptr) : scheduler_(scheduler) {}
+
   // For application threads.
   Lock enter() {
+    if (scheduler_ != nullptr) scheduler_->preempt();
     if (is_wanted_.load(std::memory_order_relaxed)) const std::lock_guard queue(turnstile_);
     return Lock(mutex_);
   }
@@ -44,6 +60,7 @@ class Monitor {
     std::condition_variable woken = {};
   };
 
+  Scheduler* scheduler_;
   std::mutex mutex_;
   std::mutex turnstile_;  // held by the I/O thread while it waits for mutex_
   std::atomic<bool> is_wanted_ = false;

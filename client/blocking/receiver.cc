@@ -144,6 +144,7 @@ Status Receiver::subscribe(Lock& lock, const std::vector<std::string>& topics,
   if (Status left = assign(lock, {}); !left || topics.empty()) return left;
   GroupMembershipOptions options = settings_.membership;
   options.member.topics = topics;
+  options.seed = runtime_.host().transport().entropy();
   subscription_ = std::make_shared<Subscription>(runtime_, options, std::move(listener));
   runtime_.spawn(Subscription::run(subscription_));
   runtime_.spawn(Subscription::warn_of_missing(subscription_, &runtime_.cluster(), topics));
@@ -231,6 +232,7 @@ Status Receiver::poll(Lock& lock, Batch& batch, Duration timeout, std::size_t re
     return is_woken_ || assignment_.has_news() || (subscription_ && subscription_->has_news());
   };
   while (true) {
+    if (!runtime_.status()) return runtime_.status();
     if (subscription_ != nullptr) {
       subscription_->membership.poll();
       if (subscription_->pending.has_value()) {

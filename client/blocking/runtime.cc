@@ -10,41 +10,17 @@
 
 namespace fencepost::client {
 
-namespace {
-
-// Runs functions on the I/O thread under the monitor's lock. The thread waits for its sockets
-// without the lock. It never runs one inline, because the caller may hold the lock.
-struct LockingExecutor {
-  asio::thread_pool* thread = nullptr;
-  Monitor* monitor = nullptr;
-
-  [[nodiscard]] asio::execution_context& query(asio::execution::context_t) const noexcept {
-    return *thread;
-  }
-  static constexpr asio::execution::blocking_t query(asio::execution::blocking_t) noexcept {
-    return asio::execution::blocking_t::never_t();
-  }
-  template <class Function>
-  void execute(Function function) const {
-    asio::post(*thread, [guard = monitor, queued = std::move(function)]() mutable {
-      const Lock lock = guard->enter_first();
-      {
-        Function running = std::move(queued);  // so that it is also destroyed under the lock
-        running();
-      }
-      guard->notify();
-    });
-  }
-  bool operator==(const LockingExecutor&) const noexcept = default;
-};
-
-}  // namespace
-
 Runtime::Runtime(const ClientOptions& options, ClientRole role)
     : settings_(resolve_settings(options, role)),
-      executor_(LockingExecutor{&thread_, monitor_.get()}),
-      cluster_(settings_.transport, clock_, settings_.bootstrap, settings_.cluster),
-      group_cluster_(settings_.transport, clock_, settings_.bootstrap, settings_.cluster) {
+      host_(options.make_host ? options.make_host() : make_thread_host(settings_.transport)),
+      cluster_(host_->transport(), clock_, settings_.bootstrap, settings_.cluster),
+      group_cluster_(host_->transport(), clock_, settings_.bootstrap, settings_.cluster) {
+  TransactionalProducerOptions& producer = settings_.sender.producer;
+  producer.pipeline.seed = host_->transport().entropy();
+  // The group's generation does the fencing (KIP-447), so any unique id is safe.
+  if (role == ClientRole::session && !producer.transactional_id)
+    producer.transactional_id = settings_.receiver.membership.member.group_id + "-" +
+                                std::to_string(host_->transport().entropy());
   const auto warn = [this](const std::string& text) {
     settings_.on_warning(escape_controls(text));
   };
@@ -56,8 +32,7 @@ void Runtime::stop(Lock& lock) {
   if (monitor_->is_closed()) return;
   monitor_->close();
   lock.unlock();
-  thread_.stop();
-  thread_.join();
+  host_->stop();
   lock.lock();
   cluster_.close();
   group_cluster_.close();

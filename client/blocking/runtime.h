@@ -3,14 +3,12 @@
 // coroutine uses: coroutines are then destroyed where they stand, without being resumed.
 #pragma once
 
-#include <asio/thread_pool.hpp>
 #include <memory>
 #include <optional>
 #include <utility>
 
 #include "client/blocking/client_settings.h"
-#include "client/blocking/monitor.h"
-#include "client/system_clock.h"
+#include "client/blocking/host.h"
 
 namespace fencepost::client {
 
@@ -37,6 +35,7 @@ class Runtime {
   [[nodiscard]] const ClientSettings& settings() const { return settings_; }
   [[nodiscard]] const std::shared_ptr<Monitor>& monitor() const { return monitor_; }
   [[nodiscard]] const asio::any_io_executor& executor() const { return executor_; }
+  Host& host() { return *host_; }
   Clock& clock() { return clock_; }
   ClusterClient& cluster() { return cluster_; }
   // Only for the membership, because a join round holds up its connection.
@@ -51,10 +50,10 @@ class Runtime {
   }
 
   ClientSettings settings_;
-  SystemClock clock_;
-  std::shared_ptr<Monitor> monitor_ = std::make_shared<Monitor>();
-  asio::thread_pool thread_{1};
-  asio::any_io_executor executor_;
+  std::shared_ptr<Host> host_;
+  Clock& clock_ = host_->clock();
+  std::shared_ptr<Monitor> monitor_ = host_->monitor();
+  asio::any_io_executor executor_ = host_->executor();
   ClusterClient cluster_;
   ClusterClient group_cluster_;
 };

@@ -1,11 +1,13 @@
-// An event that coroutines of one executor wait for. It is an Asio timer that never expires, so
-// that whoever still waits when the io_context goes away is cleaned up with it.
+// An event that coroutines of one executor wait for. Whoever still waits when the execution context
+// goes away is cleaned up with it.
 #pragma once
 
 #include <asio/any_io_executor.hpp>
 #include <asio/awaitable.hpp>
 #include <asio/steady_timer.hpp>
 
+#include <memory>
+#include <vector>
 #include "client/network/clock.h"
 
 namespace fencepost::client {
@@ -13,6 +15,9 @@ namespace fencepost::client {
 class Event {
  public:
   explicit Event(asio::any_io_executor executor);
+  ~Event() { wake(); }
+  Event(Event&&) noexcept = default;
+  Event& operator=(Event&& other) noexcept;
 
   bool is_set() const { return is_set_; }
   // Resumes everyone who waits, in the order in which they began to wait.
@@ -24,7 +29,11 @@ class Event {
   asio::awaitable<void> wait();
 
  private:
-  asio::steady_timer timer_;
+  class Waiters;
+  struct Waiter;
+
+  Waiters* all_;
+  std::vector<std::shared_ptr<Waiter>> waiting_;
   bool is_set_ = false;
 };
 

@@ -53,6 +53,8 @@ class Transport {
   // address for each broker: clients then check no cluster id, and try one server at a time. A
   // transport that wraps another should forward this and connect_at().
   virtual Directory* directory() { return nullptr; }
+  // A random number for jitter and unique ids. A simulated network derives it from its seed.
+  virtual std::uint64_t entropy() { return 0; }
   // In a copy of a network: what the channel of the other one, `original`, is here. nullptr where
   // networks cannot be copied.
   virtual std::unique_ptr<Channel> copy_of(const Channel&, asio::any_io_executor) {

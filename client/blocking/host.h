@@ -1,0 +1,33 @@
+// What one blocking client runs on: its I/O thread, clock, network, randomness and way of waiting.
+// The client reaches the outside only through it, so the simulator can replace them all.
+#pragma once
+
+#include <functional>
+#include <memory>
+
+#include "client/blocking/monitor.h"
+#include "client/network/clock.h"
+#include "client/tcp_transport.h"
+
+namespace fencepost::client {
+
+// Its destructor destroys the remaining coroutines without resuming them.
+class Host {
+ public:
+  virtual ~Host() = default;
+
+  // Runs each handler under the monitor's lock and then notifies the monitor; never inline.
+  virtual asio::any_io_executor executor() = 0;
+  virtual std::shared_ptr<Monitor> monitor() = 0;
+  virtual Clock& clock() = 0;
+  virtual Transport& transport() = 0;
+  // Runs the handler on the executor at the first SIGINT or SIGTERM. Needs the lock.
+  virtual void on_stop_signal(std::function<void()> handler) = 0;
+  // No handler runs after it has returned. Call it without the lock.
+  virtual void stop() = 0;
+};
+
+// A host with a thread of its own and the system's clock.
+std::shared_ptr<Host> make_thread_host(TcpTransport transport);
+
+}  // namespace fencepost::client
