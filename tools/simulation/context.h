@@ -11,15 +11,13 @@
 #include <string>
 
 #include "minibroker/behaviours.h"
+#include "tools/simulation/broker_defects.h"
 #include "tools/simulation/findings.h"
 #include "tools/simulation/log_history.h"
 #include "tools/simulation/plan.h"
 #include "tools/simulation/world.h"
 
 namespace fencepost::simulation {
-
-inline constexpr const char* dropped_marker_harm =
-    "the marker of a partition without a leader is dropped (KAFKA-20734)";
 
 struct Policies {
   fencing::SafetyPolicy safety;

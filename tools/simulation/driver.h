@@ -13,22 +13,6 @@ namespace fencepost::simulation {
 
 inline constexpr Duration liveness_timeout = std::chrono::seconds(90);
 
-// Notices a coordinator that finishes with a partition while that partition has no leader.
-class DroppedMarkerWatch {
- public:
-  // Compares the cluster with how it was at the previous call.
-  bool has_dropped_marker(const minibroker::Cluster& cluster);
-  // A coordinator that is cut off goes on dropping markers after the partition has a leader again.
-  [[nodiscard]] bool was_leaderless(const TopicPartition& partition) const {
-    return ever_leaderless_.contains(to_string(partition));
-  }
-
- private:
-  std::set<std::string> ever_leaderless_;
-  std::set<std::string> leaderless_;
-  std::map<std::string, minibroker::TransactionState> transactions_;
-};
-
 // The plan and the options must outlive it.
 class Driver {
  public:

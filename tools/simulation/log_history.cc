@@ -6,7 +6,10 @@
 namespace fencepost::simulation {
 
 bool LogHistory::update(const minibroker::Cluster& cluster) {
-  const SharedBytes bytes = cluster.replicated_batches(partition_, end_offset_);
+  return append(cluster.replicated_batches(partition_, end_offset_));
+}
+
+bool LogHistory::append(const SharedBytes& bytes) {
   if (bytes.empty()) return false;
   const Result<std::vector<protocol::RecordBatchView>> batches = protocol::open_batches(bytes);
   for (const protocol::RecordBatchView& batch : *batches) {

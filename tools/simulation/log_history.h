@@ -27,6 +27,8 @@ class LogHistory {
 
   // Reads up to the high watermark. Returns whether anything was new.
   bool update(const minibroker::Cluster& cluster);
+  // The same for batches that were fetched from end_offset() on.
+  bool append(const SharedBytes& bytes);
   // Marks the batches of the last `count` records as lost, and returns the log's new end offset.
   std::int64_t lose_tail(std::size_t count);
 

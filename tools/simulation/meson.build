@@ -4,6 +4,7 @@ record_generator_source = files('record_generator.cc')
 simulation_lib = static_library('simulation', record_generator_source + files(
   'administrator.cc',
   'application.cc',
+  'broker_defects.cc',
   'conditions.cc',
   'driver.cc',
   'epilogue.cc',
@@ -20,6 +21,7 @@ simulation_lib = static_library('simulation', record_generator_source + files(
   'races.cc',
   'reference_fold.cc',
   'run.cc',
+  'search.cc',
   'simulated_world.cc',
   'simulation.cc',
   'state_checker.cc',

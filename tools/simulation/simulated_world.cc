@@ -77,14 +77,19 @@ class SimulatedNetwork : public client::Transport {
  public:
   SimulatedNetwork(Cluster& cluster, client::Clock& clock) : cluster_(cluster), clock_(clock) {}
 
-  Task<std::unique_ptr<Channel>> connect(std::string host, int) override {
+  Task<std::unique_ptr<Channel>> connect(std::string host, int to_port) override {
     const asio::any_io_executor executor = co_await asio::this_coro::executor;
     const bool is_broker = host.rfind(host_prefix, 0) == 0;
     if (!is_broker) co_return Error{ErrorKind::cannot_connect, "no host " + host};
     const int broker_id = std::atoi(host.c_str() + host_prefix.size());
     if (!is_listening(broker_id))
       co_return Error{ErrorKind::cannot_connect, host + " refuses the connection"};
-    const ConnectionId id = cluster_.connect(broker_id, "127.0.0.1");
+    minibroker::security::Origin origin;
+    if (to_port == sasl_port) {
+      origin.protocol = minibroker::security::Protocol::sasl_plaintext;
+      origin.listener = sasl_listener;
+    }
+    const ConnectionId id = cluster_.connect(broker_id, origin);
     auto inbox = std::make_shared<Inbox>(executor);
     inboxes_[id] = inbox;
     co_return std::unique_ptr<Channel>(

@@ -17,6 +17,10 @@
 
 namespace fencepost::scenario {
 
+// Simulated brokers demand SASL on this port. Whoever uses it has to advertise the listener.
+inline constexpr int sasl_port = 19093;
+inline constexpr const char* sasl_listener = "SASL_PLAINTEXT";
+
 class World {
  public:
   virtual ~World() = default;

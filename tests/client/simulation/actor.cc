@@ -1,0 +1,101 @@
+#include "tests/client/simulation/actor.h"
+
+#include "protocol/base/digest.h"
+
+namespace fencepost::simulation::workload {
+
+client::ClientOptions Actor::options() const {
+  client::ClientOptions options = instance.options();
+  for (const auto& [key, value] : program.settings)
+    options.settings.push_back(fmt::format("{}={}", key, value));
+  return options;
+}
+
+void Actor::require(bool holds, const char* property, const std::string& text) const {
+  if (!holds && !instance.is_killed()) history.violate(property, program.name + ": " + text);
+}
+
+void Actor::unlocked(const std::function<void()>& function) const {
+  if (history.mutex != nullptr) history.mutex->unlock();
+  function();
+  if (history.mutex != nullptr) history.mutex->lock();
+}
+
+std::unique_lock<std::mutex> Actor::lock() const {
+  return history.mutex != nullptr ? std::unique_lock(*history.mutex)
+                                  : std::unique_lock<std::mutex>();
+}
+
+void Actor::sleep(int low_ms, int high_ms) {
+  const Duration time = milliseconds(dice.between(low_ms, high_ms));
+  unlocked([&] { instance.sleep(time); });
+}
+
+void Actor::run_threads(int count, const std::function<void(int)>& body) const {
+  if (count == 1) return body(0);
+  std::vector<std::function<void()>> threads(static_cast<std::size_t>(count));
+  for (std::function<void()>& thread : threads)
+    thread = [this, &body, index = --count] {
+      const auto held = lock();
+      body(index);
+    };
+  unlocked([&] { instance.run_threads(threads); });
+}
+
+Status Actor::call(const char* name, Duration limit,
+                   const std::function<Status()>& function) const {
+  constexpr std::array steps{"ok", "retry", "abort", "poll", "fix", "verify", "close"};
+  const Instant begin = instance.now();
+  Status status;
+  unlocked([&] { status = function(); });
+  if (instance.is_killed()) return status;
+  const Duration taken = instance.now() - std::max(begin, history.held_until(instance));
+  if (taken > limit + history.slack)
+    history.violate(fmt::format("time limit of {}", name),
+                    fmt::format("{} took {} ms instead of {}", program.name, to_milliseconds(taken),
+                                to_milliseconds(limit)));
+  std::string result = fmt::format("{}: {}", name, steps.at(static_cast<std::size_t>(status.next)));
+  if (history.trace)
+    history.trace(fmt::format("{} calls {} {}", program.name, result, status.text));
+  history.paths.insert(std::move(result));
+  return status;
+}
+
+void Actor::note_read(const client::ConsumedRecord& record, Position& position) const {
+  const TopicPartition partition{std::string(record.topic), record.partition};
+  const std::size_t id = std::stoul(std::string(record.headers.back().value.value()));
+  const Sent& sent = history.sent.at(id);
+  if (history.trace)
+    history.trace(fmt::format("{} reads record {} at {}@{}", program.name, id, to_string(partition),
+                              record.offset));
+  require(digest_of(record.key, record.value, record.headers) == sent.digest, "content",
+          "a record has changed");
+  history.reads.push_back({&program, instance.now(), partition, record.offset, id, position});
+  position = {record.offset + 1, id};
+  if (sent.is_probe) standing->probed.insert({sent.topic, sent.partition});
+}
+
+std::uint64_t digest_of(client::NullableBytes key, client::NullableBytes value,
+                        std::span<const client::Header> headers) {
+  Digest digest;
+  const auto add = [&digest](client::NullableBytes bytes) {
+    digest.add(static_cast<std::int64_t>(std::hash<client::NullableBytes>()(bytes)));
+  };
+  add(key);
+  add(value);
+  for (const client::Header& it : headers) {
+    add(it.key);
+    add(it.value);
+  }
+  return digest.value();
+}
+
+void run_program(History& history, const Program& program, Instance& instance) {
+  Actor actor{history, program, instance};
+  history.standings[program.name] = actor.standing;
+  if (program.role == Role::producer) return produce(actor);
+  if (program.role == Role::transactor) return transact(actor);
+  return program.role == Role::relay ? relay(actor) : consume(actor);
+}
+
+}  // namespace fencepost::simulation::workload

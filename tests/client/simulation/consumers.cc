@@ -1,0 +1,241 @@
+// Random calls of Consumer: as a group member, and with partitions that it assigns itself.
+#include "client/consumer.h"
+#include "tests/client/simulation/actor.h"
+
+namespace fencepost::simulation::workload {
+
+namespace {
+
+using Partitions = std::vector<TopicPartition>;
+
+class Reader {
+ public:
+  explicit Reader(Actor& actor) : actor_(actor), consumer_(actor.options()) {}
+
+  void run() {
+    choose_topics();
+    while (actor_.is_running() && poll()) {
+      if (program_.role == Role::auditor) continue;
+      if (actor_.is_calm()) {
+        while (!paused_.empty()) set_paused(TopicPartition(*paused_.begin()), false);
+        if (!me_.has_committed) me_.has_committed = commit().ok();
+        continue;
+      }
+      if (dice_.one_in(50)) break;
+      if (dice_.one_in(2)) make_random_call();
+    }
+    const Duration timeout = milliseconds(dice_.one_in(4) ? 5 : 3'000);
+    (void)call("Consumer::close", timeout, [&] { return consumer_.close(in_ms(timeout)); });
+  }
+
+ private:
+  // The time in callbacks is the application's own.
+  Status call(const char* name, Duration limit, const std::function<Status()>& function) {
+    return actor_.call(name, limit + (commits_on_revocation_ ? 2 * api_timeout_ : Duration()),
+                       function);
+  }
+
+  void choose_topics() {
+    const Plan& plan = actor_.plan;
+    std::set<std::string> topics{dice_.pick(plan.topics)};
+    for (const std::string& it : plan.topics)
+      if (!dice_.one_in(3)) topics.insert(it);
+    if (program_.role == Role::auditor) topics = {plan.output};
+    Partitions partitions;
+    for (const minibroker::TopicSettings& it : plan.script.cluster.topics)
+      for (int i = 0; !is_member_ && topics.contains(it.name) && i < it.partition_count; ++i)
+        partitions.push_back({it.name, i});
+    const Status status =
+        call(is_member_ ? "Consumer::subscribe" : "Consumer::assign", api_timeout_, [&] {
+          if (!is_member_) return consumer_.assign(partitions);
+          return consumer_.subscribe({topics.begin(), topics.end()},
+                                     {[this](const Partitions& it) { on_assigned(it); },
+                                      [this](const Partitions& it) { on_taken(it, false); },
+                                      [this](const Partitions& it) { on_taken(it, true); }});
+        });
+    actor_.require(status.ok(), "subscription", status.text);
+    actor_.require(!is_member_ || me_.owned.empty(), "callbacks", "a partition went without one");
+    const bool has_chosen = !std::exchange(me_.topics, topics).empty();
+    me_.owned.clear();
+    paused_.clear();
+    for (const TopicPartition& it : partitions) me_.owned[it];
+    if (has_chosen) me_.rewinds_allowed += static_cast<int>(partitions.size());
+    polled_at_ = actor_.instance.now();
+  }
+
+  void trace(const char* verb, const TopicPartition& partition) const {
+    if (actor_.history.trace)
+      actor_.history.trace(fmt::format("{} {} {}", program_.name, verb, to_string(partition)));
+  }
+
+  void on_assigned(const Partitions& partitions) {
+    const auto lock = actor_.lock();
+    for (const TopicPartition& it : partitions) {
+      trace("is assigned", it);
+      actor_.require(me_.topics.contains(it.topic), "subscription", "it lacks " + to_string(it));
+      actor_.require(me_.owned.try_emplace(it).second, "callbacks", "twice " + to_string(it));
+      forfeited_.erase(it);
+    }
+  }
+
+  void on_taken(const Partitions& partitions, bool is_lost) {
+    const auto lock = actor_.lock();
+    if (!is_lost && commits_on_revocation_) (void)commit();
+    for (const TopicPartition& it : partitions) {
+      trace(is_lost ? "loses" : "gives up", it);
+      actor_.require(me_.owned.erase(it) == 1, "callbacks", "it never had " + to_string(it));
+      paused_.erase(it);
+    }
+  }
+
+  // Returns false if the consumer is finished.
+  bool poll() {
+    const Duration slack = actor_.history.slack;
+    if (is_member_ && actor_.instance.now() > polled_at_ + poll_interval_ + slack)
+      for (const auto& [id, position] : me_.owned) forfeited_.insert(id);
+    const Duration timeout = milliseconds(dice_.one_in(8) ? 0 : dice_.between(100, 1'500));
+    const Status status =
+        call("Consumer::poll", timeout, [&] { return consumer_.poll(batch_, in_ms(timeout)); });
+    return take_batch(status);
+  }
+
+  bool take_batch(const Status& status) {
+    polled_at_ = actor_.instance.now();
+    actor_.require(batch_.size() <= program_.number("max.poll.records"), "max.poll.records",
+                   "exceeded");
+    for (const client::ConsumedRecord& record : batch_) {
+      has_worked_ = true;
+      const TopicPartition id{std::string(record.topic), record.partition};
+      actor_.require(me_.owned.contains(id) && !paused_.contains(id), "ownership",
+                     "a record of a paused or unassigned partition");
+      actor_.require(!forfeited_.contains(id), "ownership after a late poll", "it reads on");
+      actor_.require(!is_member_ || polled_at_ <= me_.confirmed_at.value_or(polled_at_) +
+                                                      group_session_timeout,
+                     "ownership after the session timeout", "it reads on");
+      actor_.note_read(record, me_.owned[id]);
+    }
+    if (status) return true;
+    const Script& script = actor_.plan.script;
+    const bool was_never_let_in = !has_worked_ && script.has(Harm::withdraw_credentials);
+    // A JoinGroup that arrives late fences its own static member.
+    const bool is_fenced =
+        status.error_code == protocol::ErrorCode::fenced_instance_id && actor_.plan.is_disturbed();
+    const bool has_cause =
+        script.has(Harm::deny_groups, Harm::deny_topic) || script.has(Harm::delete_topic);
+    actor_.require(was_never_let_in || (status.next == NextStep::close ? is_fenced : has_cause),
+                   status.next == NextStep::close ? "consumer ends" : "poll fails", status.text);
+    actor_.sleep(0, 100);
+    return status.next != NextStep::close;
+  }
+
+  Status commit() {
+    return actor_.call("Consumer::commit", api_timeout_, [&] { return consumer_.commit(); });
+  }
+
+  void make_random_call() {
+    const int choice = dice_.between(0, 39);
+    if (choice < 8) return (void)commit();
+    if (choice < 14) return actor_.sleep(0, 1'000);
+    if (choice == 14) return choose_topics();
+    if (choice == 15) return stall();
+    if (choice == 16) return wake_from_another_thread();
+    const Partitions assigned = consumer_.assignment();
+    actor_.require(assigned.size() == me_.owned.size(), "callbacks", "assignment() differs");
+    if (me_.owned.empty()) return;
+    auto& [id, position] =
+        *std::next(me_.owned.begin(), dice_.between(0, static_cast<int>(me_.owned.size()) - 1));
+    if (choice < 21) return seek(id, position);
+    if (choice < 27) return commit_one(id, position);
+    set_paused(id, !paused_.contains(id));
+    if (choice < 33) set_paused(id, false);
+  }
+
+  void set_paused(const TopicPartition& id, bool is_paused) {
+    trace(is_paused ? "pauses" : "resumes", id);
+    const Status status = actor_.call(is_paused ? "Consumer::pause" : "Consumer::resume", {}, [&] {
+      return is_paused ? consumer_.pause(id) : consumer_.resume(id);
+    });
+    actor_.require(status.ok(), "ownership", status.text);
+    paused_.erase(id);
+    if (is_paused) paused_.insert(id);
+  }
+
+  // An offset that the application passes in has no topic id and no leader epoch.
+  [[nodiscard]] bool may_be_replaced(const TopicPartition& id) const {
+    return actor_.plan.script.has(Harm::delete_topic, Harm::lose_tail, id.topic);
+  }
+
+  void seek(const TopicPartition& id, Position& position) {
+    trace("seeks in", id);
+    ++me_.rewinds_allowed;
+    if (actor_.plan.may_skip && dice_.one_in(2)) {
+      position = {};
+      (void)actor_.call("Consumer::seek_to_end", {}, [&] { return consumer_.seek_to_end(id); });
+    } else if (position.offset <= 0 || may_be_replaced(id) || dice_.one_in(3)) {
+      position = {0, {}};
+      (void)actor_.call("Consumer::seek_to_beginning", {},
+                        [&] { return consumer_.seek_to_beginning(id); });
+    } else {
+      const std::int64_t offset = dice_.between(0, static_cast<int>(position.offset));
+      position = {offset, {}};
+      (void)actor_.call("Consumer::seek", {}, [&] { return consumer_.seek(id, offset); });
+    }
+  }
+
+  void commit_one(const TopicPartition& id, const Position& position) {
+    if (!position.after) return;
+    const std::int64_t offset = position.offset;
+    actor_.require(may_be_replaced(id) || consumer_.position(id).value_or(offset) >= offset,
+                   "position", "it is before a delivered record");
+    const Status status = actor_.call("Consumer::commit of offsets", api_timeout_, [&] {
+      return consumer_.commit({{id, offset}});
+    });
+    std::int64_t stored = -1;
+    const Status read = actor_.call("Consumer::committed", api_timeout_,
+                                    [&] { return consumer_.committed(id, stored); });
+    if (status && read && !is_member_ && !actor_.plan.is_disturbed() && !may_be_replaced(id))
+      actor_.require(stored == offset, "commit", "committed() differs after a successful commit");
+  }
+
+  void stall() {
+    const bool must_leave = is_member_ && poll_interval_ < std::chrono::seconds(4) &&
+                            !me_.owned.empty() && !program_.settings.contains("group.instance.id");
+    actor_.sleep(4'500, 6'000);
+    if (must_leave && !actor_.plan.is_disturbed())
+      actor_.require(me_.has_left.value_or(true), "max.poll.interval.ms", "it stays in its group");
+  }
+
+  void wake_from_another_thread() {
+    actor_.run_threads(2, [this](int thread) {
+      if (thread == 0) {
+        actor_.sleep(0, 300);
+        return actor_.unlocked([this] { consumer_.wake(); });
+      }
+      take_batch(call("Consumer::poll until wake", milliseconds(300),
+                      [&] { return consumer_.poll(batch_, std::chrono::milliseconds::max()); }));
+    });
+  }
+
+  Actor& actor_;
+  Dice& dice_ = actor_.dice;
+  const Program& program_ = actor_.program;
+  Standing& me_ = *actor_.standing;
+  const bool is_member_ = program_.role == Role::member;
+  const bool commits_on_revocation_ = is_member_ && dice_.one_in(3);
+  const Duration api_timeout_ = program_.time("default.api.timeout.ms");
+  const Duration poll_interval_ = program_.time("max.poll.interval.ms");
+  std::set<TopicPartition> paused_;
+  std::set<TopicPartition> forfeited_;  // by a late poll, and not assigned since
+  Instant polled_at_{};
+  bool has_worked_ = false;
+  client::Batch batch_;
+  client::Consumer consumer_;
+};
+
+}  // namespace
+
+void consume(Actor& actor) {
+  Reader(actor).run();
+}
+
+}  // namespace fencepost::simulation::workload

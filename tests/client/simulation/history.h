@@ -1,0 +1,93 @@
+// What the programs of one run did and were told. The checker compares it with the logs.
+#pragma once
+
+#include <mutex>
+
+#include "client/records.h"
+#include "client/status.h"
+#include "tests/client/simulation/plan.h"
+#include "tools/simulation/clients/nemesis.h"
+
+namespace fencepost::simulation::workload {
+
+// Its index is its id, which travels in the record's last header.
+struct Sent {
+  std::string topic;
+  std::uint64_t digest = 0;
+  int writer = 0;  // one thread's use of one Producer
+  std::optional<std::size_t> transaction;
+  bool is_probe = false;
+  std::optional<client::Status> result;
+  std::int32_t partition = -1;
+  std::int64_t offset = -1;
+};
+
+enum class Ending { not_committed, unknown, committed };
+
+// Where a reader stands in a partition, as far as the application can tell.
+struct Position {
+  std::int64_t offset = -1;          // -1: unknown
+  std::optional<std::size_t> after;  // the id of the record before it, unless it was sought
+};
+
+struct Read {
+  const Program* reader = nullptr;
+  Instant time{};
+  TopicPartition partition;
+  std::int64_t offset = 0;
+  std::size_t id = 0;
+  Position from;
+};
+
+struct ObservedOffset {
+  Instant time{};
+  std::string group;
+  TopicPartition partition;
+  std::int64_t offset = 0;
+  std::size_t log = 0;  // which of the partition's logs was current
+};
+
+// Of the current life of a program.
+struct Standing {
+  std::set<std::string> topics;
+  std::map<TopicPartition, Position> owned;
+  std::set<TopicPartition> probed;  // where it has read a probe
+  bool has_committed = false;       // since the calm began
+  int rewinds_allowed = 0;          // by its seeks and assignments
+  // From the wire, in a simulated run.
+  std::optional<Instant> confirmed_at;  // as a member, by the coordinator
+  std::optional<bool> has_left;
+};
+
+// The programs make random calls, then only work while nothing new goes wrong, and then close.
+enum class Phase { random_calls, calm, closing };
+
+struct History {
+  const Plan& plan;
+  // `property` names the kind of violation.
+  std::function<void(const std::string& property, const std::string& text)> violate = {};
+  std::function<void(const std::string&)> trace = {};
+  std::function<Instant(Instance&)> held_until = {};  // by a freeze or a stall
+  std::mutex* mutex = nullptr;  // real threads hold it, except while they wait
+  Duration slack = milliseconds(50);
+
+  Phase phase = Phase::random_calls;
+  std::set<TopicPartition> available = {};  // in the calm
+  std::deque<Sent> sent = {};
+  std::deque<Ending> transactions = {};
+  std::deque<Read> reads = {};
+  std::deque<ObservedOffset> offsets = {};
+  std::map<std::string, std::shared_ptr<Standing>> standings = {};
+  std::set<TopicPartition> acknowledged_probes = {};
+  std::set<std::string> paths = {};
+  int writers = 0;
+  std::uint64_t lives = 0;
+};
+
+// Runs one life of a program.
+void run_program(History& history, const Program& program, Instance& instance);
+// What has not made progress since the calm began; empty if everything has.
+std::string missing_progress(const History& history);
+void check_against_logs(History& history, const PartitionLogs& logs);
+
+}  // namespace fencepost::simulation::workload

@@ -1,0 +1,152 @@
+#include "tests/client/simulation/plan.h"
+
+#include <algorithm>
+
+#include "tools/simulation/dice.h"
+
+namespace fencepost::simulation::workload {
+
+namespace {
+
+using Settings = std::map<std::string, std::string>;
+
+std::string one_of(Dice& dice, const std::vector<const char*>& values) {
+  return dice.pick(values);
+}
+
+Settings draw_settings(Dice& dice) {
+  const bool is_patient = dice.one_in(4);
+  return {
+      {"request.timeout.ms", is_patient ? "10000" : "2000"},
+      {"delivery.timeout.ms", one_of(dice, {"1500", "6000", is_patient ? "60000" : "6000"})},
+      {"transaction.timeout.ms", one_of(dice, {"5000", "15000"})},
+      {"max.block.ms", one_of(dice, {"0", "300", "3000", "3000", "8000"})},
+      {"linger.ms", one_of(dice, {"0", "5", "200"})},
+      {"batch.size", one_of(dice, {"300", "2000", "1000000"})},
+      {"buffer.memory", one_of(dice, {"6000", "33554432", "33554432"})},
+      {"max.request.size", one_of(dice, {"3000", "1048576"})},
+      {"max.in.flight", one_of(dice, {"1", "5", "5"})},
+      {"compression.type", one_of(dice, {"none", "none", "none", "gzip", "snappy", "lz4", "zstd"})},
+      {"connections.max.idle.ms", one_of(dice, {"3000", "540000", "540000"})},
+      {"default.api.timeout.ms", one_of(dice, {"1500", "5000"})},
+      {"max.poll.records", one_of(dice, {"3", "20", "500"})},
+      {"max.poll.interval.ms", one_of(dice, {"3000", "12000"})},
+      {"session.timeout.ms", std::to_string(to_milliseconds(group_session_timeout))},
+      {"heartbeat.interval.ms", "1000"},
+      {"fetch.max.wait.ms", one_of(dice, {"400", "1000", "1500"})},
+      {"fetch.max.bytes", one_of(dice, {"1500", "52428800", "52428800"})},
+      {"max.partition.fetch.bytes", one_of(dice, {"500", "1048576", "1048576"})},
+      {"queued.max.messages.kbytes", one_of(dice, {"8", "65536", "65536"})},
+      {"auto.offset.reset", "earliest"},
+  };
+}
+
+Settings& add_program(Plan& plan, Dice& dice, Role role, const std::string& name,
+                      const std::string& group = {}) {
+  Settings& settings =
+      plan.programs.emplace_back(Program{name, role, group, draw_settings(dice)}).settings;
+  if (settings["buffer.memory"] == "6000") settings["batch.size"] = "2000";
+  if (!group.empty()) settings["group.id"] = group;
+  if (role == Role::relay) settings["max.block.ms"] = "3000";
+  if (role != Role::member && role != Role::assignee) return settings;
+  settings["enable.auto.commit"] = one_of(dice, {"true", "false"});
+  settings["auto.commit.interval.ms"] = one_of(dice, {"0", "1000", "5000"});
+  if (plan.may_skip && dice.one_in(2)) settings["auto.offset.reset"] = "latest";
+  if (dice.one_in(5)) settings["isolation.level"] = "read_uncommitted";
+  return settings;
+}
+
+// The members' lists of assignors differ, as in a rolling upgrade, but have one in common.
+void add_group(Plan& plan, Dice& dice, Role role, const std::string& name, int size) {
+  const bool uses_brokers = plan.script.cluster.era.has_new_group_coordinator && dice.one_in(2);
+  const bool is_sticky = dice.one_in(2);
+  const bool has_static_members = dice.one_in(3);
+  if (role == Role::member) plan.is_sticky = is_sticky || uses_brokers;
+  for (int i = 0; i < size; ++i) {
+    const std::string own = name + "-" + std::to_string(i);
+    Settings& settings = add_program(plan, dice, role, own, name + "s");
+    if (has_static_members && !dice.one_in(4)) settings["group.instance.id"] = own;
+    if (role == Role::relay && dice.one_in(2)) settings["transactional.id"] = own;
+    if (uses_brokers)
+      settings["group.protocol"] = "consumer";
+    else if (i > 0 && dice.one_in(5))
+      settings["partition.assignment.strategy"] =
+          one_of(dice, {"range,cooperative-sticky", "cooperative-sticky,range"});
+    else
+      settings["partition.assignment.strategy"] = is_sticky ? "cooperative-sticky" : "range";
+  }
+}
+
+void add_topics(Plan& plan, Dice& dice, const std::string& prefix) {
+  auto& topics = plan.script.cluster.topics;
+  const int count = dice.one_in(200) ? 200 : 3;
+  for (int i = 0; i < count; ++i) {
+    plan.topics.push_back(prefix + "t" + std::to_string(i));
+    topics.push_back({plan.topics.back(), i < 3 ? dice.between(1, 3) : 1, 3});
+    if (i < 2 || (i == 2 && dice.one_in(2))) continue;
+    topics.back().replication_factor = 1;
+    topics.back().config["min.insync.replicas"] = "1";
+  }
+  if (dice.one_in(3)) {
+    plan.compacted = plan.topics[1];
+    topics[1].config["cleanup.policy"] = "compact";
+  }
+  plan.output = prefix + "out";
+  topics.push_back({plan.output, 1, 3});
+}
+
+void aim_incidents(Plan& plan, Dice& dice) {
+  // With KIP-848, the coordinator refuses the whole member for one denied topic.
+  const bool is_classic = std::ranges::none_of(
+      plan.programs, [](const Program& it) { return it.has("group.protocol", "consumer"); });
+  bool may_last = dice.one_in(2);
+  for (Incident& it : plan.script.incidents) {
+    if (it.harm == Harm::kill_at_effect) it.harm = Harm::kill;
+    if (it.harm >= Harm::delete_records && it.topic == plan.topics[0]) it.topic = plan.topics[1];
+    if ((it.harm == Harm::deny_topic || it.harm == Harm::limit_batches) && dice.one_in(5))
+      it.topic = plan.output;
+    const bool can_last = (it.harm >= Harm::crash_broker && it.harm <= Harm::isolate_broker) ||
+                          it.harm == Harm::delete_topic ||
+                          (it.harm == Harm::deny_topic && is_classic);
+    if (can_last) it.is_permanent = std::exchange(may_last, false);
+    if (it.is_permanent || it.harm == Harm::lose_tail) it.topic = plan.topics[2];
+  }
+}
+
+}  // namespace
+
+const Program& Plan::program(const std::string& name) const {
+  return *std::ranges::find(programs, name, &Program::name);
+}
+
+Plan draw_plan(std::uint64_t seed, const std::string& prefix) {
+  Dice dice(seed, "workload");
+  Plan plan{draw_cluster(seed)};
+  plan.may_skip = dice.one_in(6);
+  plan.relays_both = dice.one_in(3);
+  add_topics(plan, dice, prefix);
+  add_program(plan, dice, Role::producer, "producer");
+  if (dice.one_in(2))
+    add_program(plan, dice, Role::transactor, "transactor")["transactional.id"] = prefix + "writer";
+  const int readers = dice.between(0, 9);
+  if (readers <= 5) add_group(plan, dice, Role::member, prefix + "member", dice.between(1, 3));
+  if (readers >= 5 && readers <= 7) {
+    add_group(plan, dice, Role::relay, prefix + "relay", dice.between(1, 2));
+    add_program(plan, dice, Role::auditor, "auditor");
+  }
+  if (readers >= 8) add_program(plan, dice, Role::assignee, "assignee", prefix + "assignees");
+  std::vector<std::string> names;
+  for (const Program& it : plan.programs)
+    if (it.role != Role::auditor) names.push_back(it.name);
+  draw_incidents(plan.script, Harm::lose_tail, names, std::span(plan.topics).first(3));
+  aim_incidents(plan, dice);
+  // No error tells a client of a new partition, or that an isolated broker has been replaced.
+  const bool needs_refresh =
+      plan.script.has(Harm::grow_topic) || plan.script.has(Harm::isolate_broker) ||
+      std::ranges::count(plan.script.incidents, Harm::delete_topic, &Incident::harm) > 1;
+  for (Program& it : plan.programs)
+    it.settings["metadata.max.age.ms"] = needs_refresh || dice.one_in(4) ? "3000" : "300000";
+  return plan;
+}
+
+}  // namespace fencepost::simulation::workload

@@ -1,0 +1,51 @@
+// What a seed draws for the client's own test: topics, programs, settings and incidents.
+#pragma once
+
+#include "tools/simulation/clients/script.h"
+
+namespace fencepost::simulation::workload {
+
+enum class Role { producer, transactor, member, assignee, auditor, relay };
+
+struct Program {
+  std::string name;
+  Role role = Role::producer;
+  std::string group = {};
+  std::map<std::string, std::string> settings = {};
+
+  [[nodiscard]] bool has(const std::string& key, const std::string& value) const {
+    return settings.contains(key) && settings.at(key) == value;
+  }
+  [[nodiscard]] std::size_t number(const std::string& key) const {
+    return std::stoul(settings.at(key));
+  }
+  [[nodiscard]] Duration time(const std::string& key) const {
+    return milliseconds(std::stol(settings.at(key)));
+  }
+};
+
+struct Plan {
+  Script script;
+  // The first never loses data, and only the first two take transactions. Relays read those.
+  std::vector<std::string> topics;
+  std::string output;     // of the relays
+  std::string compacted;  // refuses records without a key; may be empty
+  std::vector<Program> programs;
+  bool relays_both = false;
+  bool is_sticky = false;  // the members' assignor balances across topics
+  bool may_skip = false;   // consumers use seek_to_end() and auto.offset.reset=latest
+
+  // Whether anything can delay a request to a topic that no incident names.
+  [[nodiscard]] bool is_disturbed() const {
+    return script.has(Harm::freeze, Harm::deny_transactions) || script.has(Harm::lose_tail);
+  }
+  [[nodiscard]] bool harms(const std::string& topic) const {
+    return script.has(Harm::deny_topic, Harm::lose_tail, topic);
+  }
+  [[nodiscard]] const Program& program(const std::string& name) const;
+};
+
+// `prefix` opens the names of topics, groups and transactional ids.
+Plan draw_plan(std::uint64_t seed, const std::string& prefix = {});
+
+}  // namespace fencepost::simulation::workload

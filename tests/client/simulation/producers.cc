@@ -1,0 +1,221 @@
+// Random calls of Producer and Delivery, with and without transactions.
+#include "client/producer.h"
+#include "tests/client/simulation/actor.h"
+#include "tools/simulation/record_generator.h"
+
+namespace fencepost::simulation::workload {
+
+namespace {
+
+// One thread's sends.
+class Writer {
+ public:
+  Writer(Actor& actor, client::Producer& producer, std::optional<std::size_t> transaction = {})
+      : actor_(actor),
+        history_(actor.history),
+        producer_(producer),
+        transaction_(transaction),
+        number_(++history_.writers),
+        records_(actor.seed + static_cast<std::uint64_t>(number_), {2'000, 20}) {}
+
+  void send_burst() {
+    Dice& dice = actor_.dice;
+    const std::vector<std::string>& topics = actor_.plan.topics;
+    const auto usable = std::span(topics).first(transaction_ ? 2 : topics.size());
+    std::string topic = dice.pick(usable);
+    for (int count = dice.between(1, dice.one_in(12) ? 70 : 6); count > 0; --count) {
+      if (dice.one_in(3)) topic = dice.pick(usable);
+      DrawnRecord record = records_.next();
+      if (topic == actor_.plan.compacted && dice.one_in(20)) record.key.reset();
+      if (actor_.is_calm()) record.key = "valid";
+      send(topic, dice.one_in(4) ? std::optional(0) : std::nullopt, record, false);
+      if (actor_.is_calm()) break;
+    }
+  }
+
+  void send_probes() {
+    for (const TopicPartition& it : std::set(history_.available))
+      if (it.topic != actor_.plan.output) send(it.topic, it.partition, {"probe", "", {}}, true);
+  }
+
+  void wait_for_one() {
+    if (pending_.empty()) return;
+    const Duration timeout = milliseconds(actor_.dice.between(0, 500));
+    (void)actor_.call("Delivery::wait", timeout,
+                      [&] { return pending_.back().delivery.wait(in_ms(timeout)); });
+  }
+
+  void flush(bool is_alone) {
+    const Status status = actor_.call("Producer::flush", actor_.program.time("delivery.timeout.ms"),
+                                      [&] { return producer_.flush(); });
+    collect();
+    const bool has_failed = std::exchange(has_failed_, false);
+    if (!status) return;
+    actor_.require(pending_.empty(), "flush", "it succeeded before a record had its result");
+    actor_.require(!is_alone || !has_failed, "flush", "it succeeded although a send failed");
+  }
+
+  // Moves the results that have come into the history.
+  void collect() {
+    const Program& program = actor_.program;
+    const Instant expired =
+        actor_.instance.now() - program.time("delivery.timeout.ms") - history_.slack;
+    std::size_t bytes = 0;
+    pending_.remove_if([&](const Pending& it) {
+      if (it.delivery.is_done()) return note_result(it), true;
+      bytes += it.bytes;
+      actor_.require(std::max(it.sent_at, history_.held_until(actor_.instance)) >= expired,
+                     "delivery.timeout.ms", "a record has no result after it");
+      return false;
+    });
+    actor_.require(bytes <= program.number("buffer.memory"), "buffer.memory", "it is exceeded");
+  }
+
+ private:
+  struct Pending {
+    client::Delivery delivery;
+    std::size_t id;
+    Instant sent_at;
+    std::size_t bytes;
+    bool is_valid;
+  };
+
+  void send(const std::string& topic, std::optional<int> partition, const DrawnRecord& record,
+            bool is_probe) {
+    const std::size_t id = history_.sent.size();
+    const std::string id_text = std::to_string(id);
+    std::vector<client::Header> headers;
+    headers.reserve(record.headers.size() + 1);
+    for (const protocol::RecordHeader& it : record.headers)
+      headers.push_back(
+          {it.key, it.value ? client::NullableBytes(it.value->text()) : std::nullopt});
+    headers.push_back({"id", id_text});
+    history_.sent.push_back({topic,
+                             digest_of(record.key, record.value, headers),
+                             number_,
+                             transaction_,
+                             is_probe,
+                             {},
+                             partition.value_or(-1)});
+    std::optional<client::Delivery> delivery;
+    (void)actor_.call("Producer::send", actor_.program.time("max.block.ms"), [&] {
+      delivery = producer_.send({topic, record.key, record.value, headers, partition});
+      return Status();
+    });
+    pending_.push_back({*delivery, id, actor_.instance.now(), record.value.value_or("").size(),
+                        record.key || topic != actor_.plan.compacted});
+  }
+
+  void note_result(const Pending& it) {
+    const Status status = actor_.call("Delivery::wait", {}, [&] { return it.delivery.wait(); });
+    Sent& sent = history_.sent[it.id];
+    sent.offset = it.delivery.offset();
+    sent.partition = it.delivery.partition();
+    if (!actor_.instance.is_killed()) sent.result = status;
+    if (status && sent.is_probe) history_.acknowledged_probes.insert({sent.topic, sent.partition});
+    if (status) return;
+    has_failed_ = true;
+    if (it.is_valid && !transaction_ && !actor_.plan.harms(sent.topic))
+      demand_a_cause(sent, status);
+  }
+
+  void demand_a_cause(const Sent& sent, const Status& status) const {
+    const Script& script = actor_.plan.script;
+    const std::string text = "a valid record for " + sent.topic + " failed: " + status.text;
+    if (sent.partition >= 0)
+      return actor_.require(actor_.plan.is_disturbed(), "scope of a failure", text);
+    const bool may_wait = actor_.program.time("max.block.ms") >= std::chrono::seconds(3) &&
+                          actor_.program.number("buffer.memory") > 1'000'000;
+    const bool has_one_bad_broker =
+        script.incidents.size() == 1 && script.has(Harm::crash_broker, Harm::isolate_broker);
+    actor_.require(!may_wait || (actor_.plan.is_disturbed() && !has_one_bad_broker),
+                   "send to a healthy topic", text);
+  }
+
+  Actor& actor_;
+  History& history_;
+  client::Producer& producer_;
+  std::optional<std::size_t> transaction_;
+  int number_;
+  RecordGenerator records_;
+  std::list<Pending> pending_;
+  bool has_failed_ = false;  // since the last flush
+};
+
+void close_producer(Actor& actor, client::Producer& producer) {
+  const Duration timeout =
+      milliseconds(actor.plan.is_disturbed() && actor.dice.one_in(3) ? 20 : 3'000);
+  (void)actor.call("Producer::close", timeout, [&] { return producer.close(in_ms(timeout)); });
+}
+
+// Returns false if the producer is finished.
+bool run_transaction(Actor& actor, client::Producer& producer) {
+  const Duration limit =
+      2 * actor.program.time("delivery.timeout.ms") + 4 * actor.program.time("request.timeout.ms");
+  const bool is_calm = actor.is_calm();
+  const std::size_t number = actor.history.transactions.size();
+  Ending& ending = actor.history.transactions.emplace_back(Ending::not_committed);
+  std::list<Writer> writers;
+  actor.run_threads(actor.dice.one_in(6) ? 2 : 1, [&](int) {
+    Writer& writer = writers.emplace_back(actor, producer, number);
+    for (int bursts = actor.dice.between(is_calm ? 1 : 0, 2); bursts > 0; --bursts) {
+      writer.send_burst();
+      if (actor.dice.one_in(4)) writer.flush(true);
+      if (actor.dice.one_in(3)) actor.sleep(0, 600);
+    }
+  });
+  if (!is_calm && actor.dice.one_in(20)) return false;
+  Status status{NextStep::abort};
+  if (is_calm || !actor.dice.one_in(4)) {
+    ending = Ending::unknown;
+    status = actor.call("Producer::commit", limit, [&] { return producer.commit(); });
+    if (actor.instance.is_killed()) return false;
+    if (status.next != NextStep::verify)
+      ending = status ? Ending::committed : Ending::not_committed;
+    if (status && is_calm) actor.standing->has_committed = true;
+  }
+  if (status.next == NextStep::abort || status.next == NextStep::fix)
+    status = actor.call("Producer::abort", limit, [&] { return producer.abort(); });
+  for (Writer& it : writers) it.collect();
+  return status.ok();
+}
+
+}  // namespace
+
+void produce(Actor& actor) {
+  client::Producer producer(actor.options());
+  const int threads = actor.dice.between(1, 2);
+  std::list<Writer> writers;
+  bool restarts = false;
+  actor.run_threads(threads, [&](int thread) {
+    Writer& writer = writers.emplace_back(actor, producer);
+    while (actor.is_running() && !restarts) {
+      if (!actor.is_calm()) {
+        writer.send_burst();
+        if (actor.dice.one_in(5)) writer.flush(threads == 1);
+        if (actor.dice.one_in(5)) writer.wait_for_one();
+        if (actor.dice.one_in(30)) restarts = true;
+      } else if (thread == 0) {
+        writer.send_probes();
+        actor.sleep(300, 300);
+      }
+      writer.collect();
+      if (!restarts) actor.sleep(0, 1'200 * threads);
+    }
+  });
+  close_producer(actor, producer);
+  for (Writer& it : writers) it.collect();
+}
+
+void transact(Actor& actor) {
+  client::Producer producer(actor.options());
+  const Duration limit = std::max(actor.program.time("max.block.ms"), milliseconds(2'000));
+  while (actor.is_running()) {
+    const Status begun = actor.call("Producer::begin", limit, [&] { return producer.begin(); });
+    if (begun ? !run_transaction(actor, producer) : begun.next == NextStep::close) break;
+    if (!begun || !actor.dice.one_in(4)) actor.sleep(1, 2'000);
+  }
+  close_producer(actor, producer);
+}
+
+}  // namespace fencepost::simulation::workload

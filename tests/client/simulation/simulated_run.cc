@@ -1,0 +1,139 @@
+// The phases of a simulated run: random calls under incidents, a calm with the lasting faults, and
+// the comparison with the logs.
+#include "tests/client/simulation/runs.h"
+#include "tests/client/simulation/wire_watch.h"
+#include "tools/simulation/clients/stage.h"
+
+namespace fencepost::simulation::workload {
+
+namespace {
+
+class SimulatedRun {
+ public:
+  SimulatedRun(const Plan& plan, const RunOptions& options)
+      : plan_(plan), options_(options), stage_(plan.script, options.trace) {
+    history_.violate = [this](const std::string& property, const std::string& text) {
+      violate(property, text);
+    };
+    if (options.trace) history_.trace = [this](const std::string& line) { around_.trace(line); };
+    history_.held_until = [](Instance& it) {
+      return static_cast<Process&>(it).threads().held_until();
+    };
+    around_.taps.emplace_back(WireWatch(history_));
+    for (const Program& it : plan.programs)
+      stage_.add(it.name, [this, &it](Instance& self) { run_program(history_, it, self); });
+  }
+
+  Findings run(Duration& elapsed) {
+    const auto is_over = [this] {
+      return around_.now() >= around_.start + incident_window && stage_.nemesis().is_over();
+    };
+    if (!run_until(is_over)) violate("simulation", "an incident does not end");
+    await_progress();
+    history_.phase = Phase::closing;
+    if (!stage_.await_exits(2 * progress_timeout)) violate("closing", "a program does not end");
+    if (!around_.last_exception.empty()) violate("exception", around_.last_exception);
+    cluster_.end_faults(around_.now());
+    if (!run_until([this] { return is_settled(); }))
+      violate("simulation", "the cluster does not heal");
+    stage_.look_for_broker_defects();
+    if (!around_.findings.is_over) check_against_logs(history_, stage_.nemesis().read_logs());
+    for (const std::string& it : history_.paths) around_.findings.reach(it);
+    elapsed += around_.now() - around_.start;
+    return stage_.finish();
+  }
+
+ private:
+  void violate(const std::string& property, const std::string& text) {
+    Findings& findings = around_.findings;
+    if (findings.is_over || !violated_.insert(property).second) return;
+    around_.trace("VIOLATION " + property + ": " + text);
+    const bool rests_on_markers = property == "progress" || property == "atomicity" ||
+                                  property == "exactly once" || property == "false result";
+    if (rests_on_markers && !findings.broker_defect.empty())
+      findings.end_as_permitted(findings.broker_defect);
+    else if (options_.on_violation)
+      options_.on_violation(property + ": " + text);
+    else
+      findings.violate(property + ": " + text);
+  }
+
+  bool run_until(const std::function<bool()>& is_done) {
+    return stage_.run_until([&] { return observe_offsets(), is_done(); }, progress_timeout);
+  }
+
+  void observe_offsets() {
+    for (const minibroker::GroupState& group : cluster_.groups())
+      for (const minibroker::CommittedOffset& it : group.offsets) {
+        if (it.is_pending) continue;
+        const TopicPartition id{it.topic, it.partition};
+        std::size_t log = 0;
+        if (plan_.script.has(Harm::delete_topic, it.topic)) {
+          const std::deque<PartitionLog>& logs = stage_.nemesis().read_logs(it.topic).at(id);
+          log = logs.size() - 1;
+        }
+        if (std::exchange(last_offsets_[{group.group_id, id, log}], it.offset) != it.offset)
+          history_.offsets.push_back({around_.now(), group.group_id, id, it.offset, log});
+      }
+  }
+
+  // Returns false if a coordinator or a partition for transactions is unavailable.
+  bool find_available_partitions() {
+    history_.available.clear();
+    bool can_work = true;
+    for (const minibroker::PartitionState& it : cluster_.partitions(0)) {
+      const bool is_up = it.leader_id >= 0 && stage_.nemesis().is_healthy(it.leader_id) &&
+                         2 * it.in_sync_replicas.size() > it.replicas.size();
+      const bool is_denied = std::ranges::any_of(plan_.script.incidents, [&](const Incident& harm) {
+        return harm.is_permanent && harm.harm == Harm::deny_topic && harm.topic == it.topic;
+      });
+      if (is_up && !is_denied && !it.topic.starts_with("__"))
+        history_.available.insert({it.topic, it.index});
+      if (!is_up && (it.replicas.size() > 1 || stage_.nemesis().is_healthy(it.replicas[0])))
+        can_work = false;
+    }
+    return can_work;
+  }
+
+  void await_progress() {
+    around_.trace("the calm begins");
+    history_.phase = Phase::calm;
+    if (run_until(
+            [this] { return find_available_partitions() && missing_progress(history_).empty(); }))
+      return around_.findings.reach("progress is shown");
+    if (!find_available_partitions()) {
+      around_.findings.permitted.insert(
+          "a broker that never returns has the only complete replica");
+      return;
+    }
+    stage_.look_for_broker_defects();
+    violate("progress", missing_progress(history_));
+  }
+
+  [[nodiscard]] bool is_settled() const {
+    return std::ranges::all_of(cluster_.partitions(0),
+                               [](const auto& it) {
+                                 return it.leader_id >= 0 && it.high_watermark == it.log_end_offset;
+                               }) &&
+           std::ranges::none_of(cluster_.transactions(), [](const auto& it) {
+             return it.has_pending_change || it.state.starts_with("Prepare");
+           });
+  }
+
+  const Plan& plan_;
+  const RunOptions& options_;
+  History history_{plan_};
+  std::set<std::string> violated_;
+  std::map<std::tuple<std::string, TopicPartition, std::size_t>, std::int64_t> last_offsets_;
+  Stage stage_;
+  Surroundings& around_ = stage_.around();
+  minibroker::Cluster& cluster_ = around_.cluster();
+};
+
+}  // namespace
+
+Findings run_simulated(const Plan& plan, const RunOptions& options, Duration& elapsed) {
+  return SimulatedRun(plan, options).run(elapsed);
+}
+
+}  // namespace fencepost::simulation::workload

@@ -1,0 +1,86 @@
+// Carries out the incidents of a script. Each is a coroutine that does its harm, waits, and undoes
+// it. An incident that has no target at its time does nothing.
+#pragma once
+
+#include <deque>
+
+#include "client/cluster_client.h"
+#include "tools/simulation/clients/process.h"
+#include "tools/simulation/clients/script.h"
+#include "tools/simulation/log_history.h"
+
+namespace fencepost::simulation {
+
+// A partition's log. It gets a successor when its topic is recreated or its tail is lost.
+struct PartitionLog {
+  LogHistory history;
+  std::int64_t deleted_below = 0;
+  bool is_current = true;
+};
+using PartitionLogs = std::map<TopicPartition, std::deque<PartitionLog>>;
+
+class Nemesis {
+ public:
+  // `find` returns the running process of that name, or null.
+  Nemesis(Surroundings& around, const Script& script,
+          std::function<Process*(const std::string&)> find);
+
+  // Whether all incidents have ended, except for the permanent ones.
+  [[nodiscard]] bool is_over() const { return running_ == 0; }
+  // Whether the broker is running and reaches the others.
+  [[nodiscard]] bool is_healthy(int broker) const { return !harmed_brokers_.contains(broker); }
+  // Reads what the logs have gained, of one topic or of all.
+  const PartitionLogs& read_logs(const std::string& topic = {});
+  // Call it after every step of the world, so that no record is deleted unseen.
+  void watch_deletion() {
+    if (!doomed_topic_.empty()) read_logs(doomed_topic_);
+  }
+  // When each topic was last recreated.
+  [[nodiscard]] const std::map<std::string, Instant>& recreated() const { return recreated_; }
+
+ private:
+  using Done = asio::awaitable<bool>;  // whether it had a target
+  struct Trap {
+    const Incident* incident;
+    int requests_left;
+    client::Event* sprung;
+  };
+
+  // In nemesis.cc.
+  asio::awaitable<void> play(const Incident& it);
+  asio::awaitable<void> sleep(Duration duration);
+  void note_request(Process& process, protocol::ApiKey key);
+  void strike(const Incident& it, Process& process, protocol::ApiKey key);
+  Done harm_process(const Incident& it);
+  Done harm_broker(const Incident& it, int broker);
+  Done harm_all_brokers(const Incident& it);
+  Done harm_coordinators(const Incident& it);
+  void set_links(const minibroker::sim::Party& party, bool are_cut);
+  void end_rule(const Incident& it);
+
+  // In nemesis_operator.cc.
+  template <class Request>
+  asio::awaitable<void> administer(Request request);
+  Done operate(const Incident& it);
+  asio::awaitable<void> restrict(const Incident& it, bool is_on);
+  asio::awaitable<void> set_denial(const Incident& it, bool is_on);
+  Done destroy_data(const Incident& it);
+  asio::awaitable<void> recreate(const Incident& it);
+  void lose_tail(const Incident& it);
+  [[nodiscard]] int partition_count(const std::string& topic) const;
+  [[nodiscard]] bool is_whole() const;
+
+  Surroundings& around_;
+  minibroker::Cluster& cluster_;
+  const Script& script_;
+  std::function<Process*(const std::string&)> find_;
+  client::ClusterClient admin_;
+  std::list<Trap> traps_;
+  std::set<int> harmed_brokers_;
+  PartitionLogs logs_;
+  std::string doomed_topic_;
+  std::map<std::string, Instant> recreated_;
+  int running_ = 0;
+};
+
+}  // namespace fencepost::simulation
