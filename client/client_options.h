@@ -1,4 +1,4 @@
-// How a Producer, Consumer or ExactlyOnceSession is configured. client/REFERENCE.md lists the keys.
+// How a Producer, Consumer or ExactlyOnceSession is configured. client/SETTINGS.md lists the keys.
 #pragma once
 
 #include <functional>

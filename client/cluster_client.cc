@@ -3,7 +3,12 @@
 
 #include <algorithm>
 
+#include <asio/co_spawn.hpp>
+#include <asio/detached.hpp>
+#include <set>
+#include "client/network/event.h"
 #include "client/routing/explained.h"
+#include "client/routing/retry.h"
 #include "protocol/messages/find_coordinator.h"
 
 namespace fencepost::client {
@@ -29,125 +34,100 @@ Error not_found(const std::string& what, ErrorCode code) {
   return error;
 }
 
-std::string missing_coordinator_text(CoordinatorType type, const std::string& key,
-                                     const std::string& problem) {
-  const bool is_group = type == CoordinatorType::group;
-  std::string text = std::string("cannot find the coordinator of ") +
-                     (is_group ? "group " : "transactional.id ") + key + ", retrying: " + problem;
-  if (problem != to_string(ErrorCode::coordinator_not_available)) return text;
-  return text + "; check that enough brokers are up for " +
-         (is_group ? "offsets.topic" : "transaction.state.log") + ".replication.factor";
+std::string why_no_coordinator(CoordinatorType type, ErrorCode code) {
+  if (code != ErrorCode::coordinator_not_available) return to_string(code);
+  return to_string(code) + "; check that enough brokers are up for " +
+         (type == CoordinatorType::group ? "offsets.topic" : "transaction.state.log") +
+         ".replication.factor";
 }
+
+Instant lookup_deadline(ClusterClient& cluster, const CallOptions& options) {
+  return std::min(cluster.clock().now() + cluster.options().connection.request_timeout,
+                  options.deadline);
+}
+
+Backoff lookup_backoff(ClusterClient& cluster) {
+  return {
+      {.backoff_first = cluster.options().lookup_backoff}, cluster.clock().now(), cluster.seed()};
+}
+
+// The first response of several brokers. The others may come when the ClusterClient is gone.
+template <class Response>
+struct FirstResponse {
+  static asio::awaitable<void> await(std::shared_ptr<FirstResponse> self,
+                                     std::shared_ptr<Connection> broker, Task<Response> call) {
+    Result<Response> response = co_await std::move(call);
+    if (self->done.is_set()) co_return;
+    self->result = std::move(response);
+    self->responder = std::move(broker);
+    self->done.set();
+  }
+
+  Event done;
+  std::optional<Result<Response>> result = {};
+  std::shared_ptr<Connection> responder = {};
+};
 
 }  // namespace
 
-bool ClusterClient::remember(const protocol::MetadataResponse& metadata, bool has_epochs) {
-  bool is_news = true;
-  const std::map<std::int32_t, Address> brokers_before = std::exchange(brokers_, {});
-  for (const auto& broker : metadata.brokers)
-    brokers_[broker.node_id] = Address{broker.host, broker.port};
-  if (brokers_ != brokers_before) ++leader_changes_;
-  for (const auto& answer : metadata.topics) {
-    if (!answer.name.has_value()) continue;
-    Topic& topic = topics_[*answer.name];
-    const Topic before = std::exchange(topic, Topic());
-    topic.id = answer.topic_id;
-    if (!topic.id.is_zero()) topic_names_[topic.id] = *answer.name;
-    topic.problem = answer.error_code;
-    for (const auto& partition : answer.partitions) {
-      Topic::Leads& leads = topic.leaders[partition.partition_index];
-      leads = {partition.leader_id, has_epochs ? partition.leader_epoch : -1};
-      if (partition.error_code != ErrorCode::none) topic.problem = partition.error_code;
-      const auto known = before.leaders.find(partition.partition_index);
-      if (known == before.leaders.end()) continue;
-      const auto [node, epoch, is_doubted] = known->second;
-      // A broker that has missed an election. A topic that was made anew has another id.
-      const bool is_older =
-          !topic.id.is_zero() && topic.id == before.id && leads.epoch >= 0 && leads.epoch < epoch;
-      if (is_older) leads = {node, epoch};
-      if (is_doubted && leads.node == node && leads.epoch == epoch) is_news = false;
-      if (leads.node != node || leads.epoch != epoch) ++leader_changes_;
-    }
-    // A topic never loses partitions, so this broker has not heard of the newest ones.
-    if (!topic.id.is_zero() && topic.id == before.id && !topic.leaders.empty())
-      for (const auto& [index, leads] : before.leaders)
-        if (topic.leaders.try_emplace(index, Topic::Leads{leads.node, leads.epoch}).second)
-          is_news = false;
-    if (topic.id != before.id || topic.leaders.size() != before.leaders.size()) ++leader_changes_;
+template <class Response>
+Task<Response> ClusterClient::ask_any(std::function<Task<Response>(Connection&)> ask,
+                                      std::shared_ptr<Connection>* responder) {
+  using First = FirstResponse<Response>;
+  const asio::any_io_executor executor = co_await asio::this_coro::executor;
+  const auto first = std::make_shared<First>(First{Event(executor)});
+  for (std::set<std::string> asked; !first->done.is_set();) {
+    const Result<std::shared_ptr<Connection>> any = co_await any_connection();
+    if (!any && asked.empty()) co_return any.error();
+    if (!any || !asked.insert(any.value()->address()).second) break;
+    asio::co_spawn(executor, First::await(first, *any, ask(**any)), asio::detached);
+    if (transport_.directory() == nullptr) break;
+    const bool is_done = co_await wait_until(first->done, clock_, clock_.now() + slow_response);
+    if (!is_done) try_last(any.value()->address());
   }
-  return is_news;
+  co_await first->done.wait();
+  *responder = first->responder;
+  if (!*first->result) try_last(first->responder->address());
+  co_return std::move(*first->result);
 }
 
 Task<protocol::MetadataResponse> ClusterClient::ask_for_metadata(TopicNames topics) {
-  protocol::MetadataRequest request;
-  request.allow_auto_topic_creation = false;
-  if (!topics.has_value()) request.topics = std::nullopt;
-  for (const std::string& name : topics.value_or(std::vector<std::string>())) {
-    protocol::MetadataRequest::MetadataRequestTopic topic;
-    topic.name = name;
-    request.topics->push_back(std::move(topic));
-  }
-  Result<std::shared_ptr<Connection>> any = co_await any_connection();
-  if (!any) co_return any.error();
-  // Before version 4 there is no flag against creating a topic by asking for it.
-  Result<int> version = any.value()->choose_version(ApiKey::metadata, std::nullopt);
-  if (!version) co_return version.error();
-  if (version.value() < 4) request.allow_auto_topic_creation = true;
-  Result<protocol::MetadataResponse> response =
-      co_await any.value()->call_exactly(std::move(request), version.value());
-  if (!response) {
-    try_last(any.value()->address());
-    co_return response;
-  }
+  const std::function<Task<protocol::MetadataResponse>(Connection&)> ask = [&](Connection& broker) {
+    protocol::MetadataRequest request;
+    // Before version 4 there is no flag against creating a topic by asking for it.
+    request.allow_auto_topic_creation = broker.versions_of(ApiKey::metadata).last < 4;
+    if (!topics.has_value()) request.topics = std::nullopt;
+    for (const std::string& name : topics.value_or(std::vector<std::string>()))
+      request.topics->emplace_back().name = name;
+    return broker.call(std::move(request));
+  };
+  const Instant asked_at = clock_.now();
+  std::shared_ptr<Connection> broker;
+  Result<protocol::MetadataResponse> response = co_await ask_any(ask, &broker);
+  if (!response) co_return response;
   // A broker that has just started: it denies every topic.
   if (response->brokers.empty()) {
-    try_last(any.value()->address());
-    co_return Error{ErrorKind::stalled, any.value()->address() + " has no cluster metadata yet"};
+    try_last(broker->address());
+    co_return Error{ErrorKind::stalled, broker->address() + " has no cluster metadata yet"};
   }
-  if (!remember(response.value(), version.value() >= metadata_first_with_epochs))
-    try_last(any.value()->address());
+  const bool has_epochs = broker->versions_of(ApiKey::metadata).last >= metadata_first_with_epochs;
+  if (!metadata_->remember(*response, has_epochs, asked_at)) try_last(broker->address());
   co_return response;
-}
-
-std::optional<Leader> ClusterClient::known_leader(const TopicPartition& partition) const {
-  const auto topic = topics_.find(partition.topic);
-  if (topic == topics_.end()) return std::nullopt;
-  const auto leader = topic->second.leaders.find(partition.partition);
-  if (leader == topic->second.leaders.end() || leader->second.is_doubted) return std::nullopt;
-  const auto broker = brokers_.find(leader->second.node);
-  if (broker == brokers_.end()) return std::nullopt;
-  return Leader{broker->second, leader->second.epoch, topic->second.id};
 }
 
 // A broker can lose and regain the leadership between two Metadata responses. Without its current
 // leader epoch, stale metadata that names the leader in between would be accepted as newer.
 void ClusterClient::confirm_leader(const TopicPartition& partition, const Connection& broker,
                                    std::int32_t epoch) {
-  const auto topic = topics_.find(partition.topic);
-  if (topic == topics_.end()) return;
-  const auto known = topic->second.leaders.find(partition.partition);
-  if (known == topic->second.leaders.end() || known->second.epoch < 0) return;
-  for (const auto& [node, address] : brokers_)
-    if (epoch > known->second.epoch && to_string(address) == broker.address()) {
-      known->second = {node, epoch};
-      ++leader_changes_;
-    }
+  for (const auto& [node, address] : brokers())
+    if (to_string(address) == broker.address()) metadata_->note_leader(partition, node, epoch);
 }
 
 void ClusterClient::doubt_leader(const TopicPartition& partition) {
   const std::optional<Leader> leader = known_leader(partition);
   if (!leader.has_value()) return;
-  topics_.at(partition.topic).leaders.at(partition.partition).is_doubted = true;
+  metadata_->doubt(partition);
   if (has_hung_up(leader->address, Purpose::data)) try_last(to_string(leader->address));
-}
-
-ErrorCode ClusterClient::why_leaderless(const TopicPartition& partition) const {
-  const auto found = topics_.find(partition.topic);
-  if (found == topics_.end()) return ErrorCode::unknown_topic_or_partition;
-  const Topic& topic = found->second;
-  if (!topic.leaders.empty() && !topic.leaders.contains(partition.partition))
-    return ErrorCode::unknown_topic_or_partition;
-  return topic.problem == ErrorCode::none ? ErrorCode::leader_not_available : topic.problem;
 }
 
 Task<std::shared_ptr<Connection>> ClusterClient::leader_of(TopicPartition partition,
@@ -169,18 +149,19 @@ Task<Leader> ClusterClient::find_leader(TopicPartition partition, CallOptions op
   if (options.fresh_lookup) doubt_leader(partition);
   const int closings = closings_;
   const Instant begin = clock_.now();
-  const Instant deadline = begin + options_.connection.request_timeout;
-  Duration backoff = options_.lookup_backoff;
+  const Instant deadline = lookup_deadline(*this, options);
+  Backoff backoff = lookup_backoff(*this);
   std::optional<Instant> missing_since;
-  while (closings == closings_) {
+  for (Instant next = begin; closings == closings_; next = backoff.next(clock_.now())) {
     const std::optional<Leader> leader = known_leader(partition);
     if (leader.has_value()) co_return *leader;
     std::vector<std::string> topics(1, partition.topic);
-    Result<SharedMetadata> metadata = co_await share_metadata(std::move(topics));
+    const Result<void> metadata = co_await look_up(std::move(topics), next);
     if (!metadata && !is_worth_asking_again(metadata.error())) co_return metadata.error();
     if (known_leader(partition).has_value()) continue;
     const bool is_over = clock_.now() >= deadline;
-    const ErrorCode problem = metadata.ok() ? why_leaderless(partition) : ErrorCode::none;
+    const ErrorCode problem =
+        metadata.ok() ? metadata_->why_leaderless(partition) : ErrorCode::none;
     if (!is_missing(problem))
       missing_since.reset();
     else if (!missing_since.has_value())
@@ -198,7 +179,6 @@ Task<Leader> ClusterClient::find_leader(TopicPartition partition, CallOptions op
     warn_if_lasting(begin, "leader lookup",
                     "cannot find the leader of " + to_string(partition) + ", retrying: " +
                         (metadata.ok() ? explained(problem) : metadata.error().text));
-    co_await back_off(&backoff);
   }
   co_return closed_meanwhile();
 }
@@ -206,27 +186,26 @@ Task<Leader> ClusterClient::find_leader(TopicPartition partition, CallOptions op
 Task<std::optional<Address>> ClusterClient::ask_for_coordinator(CoordinatorType type,
                                                                 std::string key,
                                                                 std::string* problem) {
-  Result<std::shared_ptr<Connection>> any = co_await any_connection();
-  if (!any) co_return any.error();
-  Result<int> version = any.value()->choose_version(ApiKey::find_coordinator, std::nullopt);
-  if (!version) co_return version.error();
-  protocol::FindCoordinatorRequest request;
-  request.key_type = static_cast<std::int8_t>(type);
-  if (version.value() >= 4)
-    request.coordinator_keys.push_back(key);
-  else
-    request.key = key;
-  Result<protocol::FindCoordinatorResponse> response =
-      co_await any.value()->call_exactly(std::move(request), version.value());
+  const auto takes_lists = [](const Connection& broker) {
+    return broker.versions_of(ApiKey::find_coordinator).last >= 4;
+  };
+  const std::function<Task<protocol::FindCoordinatorResponse>(Connection&)> ask =
+      [&](Connection& broker) {
+        protocol::FindCoordinatorRequest request;
+        request.key_type = static_cast<std::int8_t>(type);
+        (takes_lists(broker) ? request.coordinator_keys.emplace_back() : request.key) = key;
+        return broker.call(std::move(request));
+      };
+  std::shared_ptr<Connection> broker;
+  Result<protocol::FindCoordinatorResponse> response = co_await ask_any(ask, &broker);
   if (!response) {
-    try_last(any.value()->address());
     if (!is_worth_asking_again(response.error())) co_return response.error();
     *problem = response.error().text;
     co_return std::optional<Address>();
   }
   ErrorCode code = response->error_code;
   Address address{response->host, response->port};
-  if (version.value() >= 4) {
+  if (takes_lists(*broker)) {
     if (response->coordinators.empty())
       co_return Error{ErrorKind::malformed, "FindCoordinator returned no coordinator for " + key};
     const auto& coordinator = response->coordinators.front();
@@ -234,7 +213,8 @@ Task<std::optional<Address>> ClusterClient::ask_for_coordinator(CoordinatorType 
     address = Address{coordinator.host, coordinator.port};
   }
   if (code == ErrorCode::none) co_return std::optional<Address>(std::move(address));
-  *problem = to_string(code);
+  *problem = why_no_coordinator(type, code);
+  try_last(broker->address());
   if (protocol::is_retriable(code)) co_return std::optional<Address>();
   co_return not_found("FindCoordinator of " + key, code);
 }
@@ -243,27 +223,37 @@ Task<std::shared_ptr<Connection>> ClusterClient::coordinator_of(CoordinatorType 
                                                                 std::string key,
                                                                 CallOptions options) {
   const CoordinatorKey wanted(type, key);
+  const std::optional<Address> doubted = known_coordinator(type, key);
   const auto known = coordinators_.find(wanted);
   if (known != coordinators_.end() &&
-      (options.fresh_lookup || has_hung_up(known->second, Purpose::coordination)))
+      (options.fresh_lookup || has_hung_up(known->second, Purpose::coordination) ||
+       metadata_->has_departed(known->second, clock_.now()))) {
+    // A coordinator that is cut off from the cluster would name itself again.
+    try_last(to_string(known->second));
     coordinators_.erase(known);
+  }
   const int closings = closings_;
   const Instant begin = clock_.now();
-  const Instant deadline = begin + options_.connection.request_timeout;
-  Duration backoff = options_.lookup_backoff;
+  const Instant deadline = lookup_deadline(*this, options);
+  Backoff backoff = lookup_backoff(*this);
   std::string problem;
   while (closings == closings_ && !coordinators_.contains(wanted)) {
     Result<std::optional<Address>> found = co_await ask_for_coordinator(type, key, &problem);
     if (!found) co_return found.error();
     if (found->has_value()) {
+      if (*found == doubted) try_last(to_string(candidates().front()));  // it may know no better
       coordinators_[wanted] = **found;
       break;
     }
     if (clock_.now() >= deadline)
       co_return Error{ErrorKind::cannot_connect, "no coordinator of " + key + ": " + problem};
     if (closings != closings_) break;
-    warn_if_lasting(begin, "coordinator lookup", missing_coordinator_text(type, key, problem));
-    co_await back_off(&backoff);
+    warn_if_lasting(begin, "coordinator lookup",
+                    std::string("cannot find the coordinator of ") +
+                        (type == CoordinatorType::group ? "group " : "transactional.id ") + key +
+                        ", retrying: " + problem);
+    Event interrupted(co_await asio::this_coro::executor);
+    co_await pause_until(interrupted, backoff.next(clock_.now()));
   }
   if (closings != closings_) co_return closed_meanwhile();
   const Address address = coordinators_[wanted];
@@ -273,19 +263,10 @@ Task<std::shared_ptr<Connection>> ClusterClient::coordinator_of(CoordinatorType 
   co_return connection;
 }
 
-Uuid ClusterClient::topic_id(const std::string& topic) const {
-  const auto found = topics_.find(topic);
-  return found == topics_.end() ? Uuid() : found->second.id;
-}
-
-std::int32_t ClusterClient::partition_count(const std::string& topic) const {
-  const auto found = topics_.find(topic);
-  return found == topics_.end() ? 0 : static_cast<std::int32_t>(found->second.leaders.size());
-}
-
-std::string ClusterClient::topic_name(const Uuid& id) const {
-  const auto found = topic_names_.find(id);
-  return found == topic_names_.end() ? std::string() : found->second;
+std::optional<Address> ClusterClient::known_coordinator(CoordinatorType type,
+                                                        const std::string& key) const {
+  const auto found = coordinators_.find({type, key});
+  return found == coordinators_.end() ? std::nullopt : std::optional(found->second);
 }
 
 }  // namespace fencepost::client

@@ -15,6 +15,7 @@
 #include "client/network/address.h"
 #include "client/network/connection.h"
 #include "client/producer/buffer_pool.h"
+#include "client/routing/metadata_cache.h"
 #include "client/routing/warning_limiter.h"
 #include "protocol/base/uuid.h"
 #include "protocol/coordinator_type.h"
@@ -31,20 +32,18 @@ class ClusterIdentity;
 // has its own connection, as in Kafka's consumer.
 enum class Purpose { data, coordination };
 
-// Who leads a partition, as the last metadata has it.
-struct Leader {
-  Address address;
-  std::int32_t epoch = -1;  // -1: brokers before 2.4 do not tell it reliably
-  Uuid topic_id;            // zero: the cluster has none
-  bool operator==(const Leader&) const = default;
-};
-
 // A retry loop reports a problem only after it has lasted this long.
 constexpr Duration warning_grace = std::chrono::seconds(2);
+
+// A broker that takes longer to respond is not the one to ask for metadata.
+constexpr Duration slow_response = milliseconds(500);
 
 struct ClusterClientOptions {
   ConnectionOptions connection = {};
   Duration lookup_backoff = milliseconds(100);
+  Duration metadata_max_age = std::chrono::minutes(5);  // see refresh_if_aged()
+  // For a service: once a login has worked, a refused one counts as cannot_connect.
+  bool retries_refused_logins = false;
 };
 
 // One client of one cluster; all its coroutines run on one executor and must have ended before it
@@ -92,27 +91,36 @@ class ClusterClient {
                                                   bool is_own = false);
 
   // Asks for these topics (nothing: all that there are) and remembers the answer. Concurrent calls
-  // for the same topics share requests, but never one that was sent before the call began.
+  // share requests, but never one that was sent before the call began.
   Task<protocol::MetadataResponse> refresh_metadata(std::optional<std::vector<std::string>> topics);
+  // The same without the response. It is sent at `latest`, or earlier with that of another caller.
+  Task<void> look_up(std::vector<std::string> topics, Instant latest = {});
+  // Asks for all known topics once next_refresh() has come. Whoever
+  // runs for long has to call it, because this client starts no coroutine of its own.
+  asio::awaitable<void> refresh_if_aged();
+  Instant next_refresh() const { return next_refresh_; }
+  MetadataCache& metadata() const { return *metadata_; }
+  // From now on, both clients have the cache of `other`. They must run on one executor.
+  void share_metadata_of(const ClusterClient& other) { metadata_ = other.metadata_; }
+  // One FindCoordinator; nothing when the broker asks to try again, with the reason in `problem`.
+  Task<std::optional<Address>> ask_for_coordinator(CoordinatorType type, std::string key,
+                                                   std::string* problem);
+  std::optional<Address> known_coordinator(CoordinatorType type, const std::string& key) const;
   // Notes that this broker has responded as the partition's leader in that epoch or a later one.
   // Metadata of an earlier epoch is ignored from then on.
   void confirm_leader(const TopicPartition& partition, const Connection& broker,
                       std::int32_t epoch);
-  // The leader by the cached metadata; nothing if it would have to be looked up.
-  std::optional<Leader> known_leader(const TopicPartition& partition) const;
-  // Grows whenever a cached leader, leader epoch, topic id or broker address changes.
-  std::uint64_t leader_changes() const { return leader_changes_; }
-  // By the cached metadata; 0 if the topic is unknown.
-  std::int32_t partition_count(const std::string& topic) const;
-  // The brokers by node id, as the last answer named them.
-  const std::map<std::int32_t, Address>& brokers() const { return brokers_; }
-  // The id that Produce 13, Fetch 13 and others name the topic by; zero when the topic is not
-  // known yet, or the cluster has no topic ids.
-  Uuid topic_id(const std::string& topic) const;
-  // The name that belongs to the id; empty when it was never heard of. An answer may come after the
-  // topic was deleted, or while a broker does not know it yet.
-  std::string topic_name(const Uuid& id) const;
-
+  // As in MetadataCache.
+  std::optional<Leader> known_leader(const TopicPartition& it) const {
+    return metadata_->leader(it);
+  }
+  std::uint64_t leader_changes() const { return metadata_->changes(); }
+  std::int32_t partition_count(const std::string& it) const {
+    return metadata_->partition_count(it);
+  }
+  const std::map<std::int32_t, Address>& brokers() const { return metadata_->brokers(); }
+  Uuid topic_id(const std::string& topic) const { return metadata_->topic_id(topic); }
+  std::string topic_name(const Uuid& id) const { return metadata_->topic_name(id); }
   // The transaction version (KIP-890) by the newest finalized features that a broker has told when
   // its connection was opened; 0 before the first.
   int transaction_version() const { return transaction_version_; }
@@ -124,6 +132,11 @@ class ClusterClient {
   void warn(const std::string& kind, std::string text);
   // The same for a problem that began at `since`, once it has lasted for warning_grace.
   void warn_if_lasting(Instant since, const std::string& kind, std::string text);
+  // For the text of a timeout: the last failure that was retried since then, in brackets, if any.
+  std::string last_failure(Instant since) const;
+  // For every Backoff of this client. Its partitions then retry together, but apart from those of
+  // other clients.
+  std::uint64_t seed() const { return seed_; }
 
   // Shared by the producers of this client.
   BufferPool& batch_buffers() { return batch_buffers_; }
@@ -141,48 +154,38 @@ class ClusterClient {
   void release(Lease& lease);
   // No connection is being opened, and none waits for an answer.
   bool is_idle() const;
+  bool has_reached_cluster() const;
 
  private:
-  struct Topic {
-    Uuid id;
-    struct Leads {
-      std::int32_t node = -1;
-      std::int32_t epoch = -1;
-      bool is_doubted = false;  // the next metadata has to confirm it, or to name another
-    };
-    std::map<std::int32_t, Leads> leaders;                    // by partition
-    protocol::ErrorCode problem = protocol::ErrorCode::none;  // why a partition may be missing
-  };
   struct Opening;
   struct Slot;
-  struct MetadataQueue;
+  struct MetadataRound;
   using TopicNames = std::optional<std::vector<std::string>>;
   using SharedMetadata = std::shared_ptr<const protocol::MetadataResponse>;
   using SlotKey = std::pair<Address, Purpose>;
   using CoordinatorKey = std::pair<CoordinatorType, std::string>;
 
-  // One FindCoordinator; nothing when the broker asks to try again, with the reason in `problem`.
-  Task<std::optional<Address>> ask_for_coordinator(CoordinatorType type, std::string key,
-                                                   std::string* problem);
-  Task<SharedMetadata> share_metadata(TopicNames topics);
+  // Sends a request that only reads to one more broker whenever those before are slow.
+  template <class Response>
+  Task<Response> ask_any(std::function<Task<Response>(Connection&)> ask,
+                         std::shared_ptr<Connection>* responder);
+  Task<SharedMetadata> join_round(std::vector<std::string> topics, Instant latest);
   Task<protocol::MetadataResponse> ask_for_metadata(TopicNames topics);
   Interruption new_interruption();
   void note_throttling(const std::string& broker, Duration throttle_time);
-  // False when it only confirms a leader that was doubted: another broker may know more.
-  bool remember(const protocol::MetadataResponse& metadata, bool has_epochs);
   void doubt_leader(const TopicPartition& partition);
   // Connects to one of the servers. There are several only if the transport has a directory.
   Task<std::shared_ptr<Connection>> open(std::vector<Address> servers);
-  // Makes sure that the first of candidates() is alive, without waiting long for dead ones.
-  Task<void> search_for_broker();
+  // The first of candidates() that is alive, without waiting long for dead ones.
+  Task<std::shared_ptr<Connection>> search_for_broker();
+  void remember_own(const std::shared_ptr<Connection>& connection);
   static Error closed_meanwhile();
   // Any broker will do, but this one ("host:port") only when the others have failed since.
   void try_last(const std::string& broker);
-  // What the last metadata has instead of a leader.
-  protocol::ErrorCode why_leaderless(const TopicPartition& partition) const;
   bool has_hung_up(const Address& address, Purpose purpose) const;
   std::vector<Address> candidates() const;
-  asio::awaitable<void> back_off(Duration* backoff);
+  // As wait_until(), but interrupt() sets the event.
+  asio::awaitable<void> pause_until(Event& event, Instant end);
 
   Transport& transport_;
   Clock& clock_;
@@ -191,9 +194,11 @@ class ClusterClient {
   std::shared_ptr<ClusterIdentity> identity_;  // null: not checked
   Lease leases_ = std::make_shared<char>();
   std::shared_ptr<Opening> search_;
-  std::map<std::int32_t, Address> brokers_;
-  std::map<std::string, Topic> topics_;
-  std::map<Uuid, std::string> topic_names_;
+  std::uint64_t seed_ = 0;
+  std::shared_ptr<MetadataCache> metadata_ = std::make_shared<MetadataCache>();
+  std::shared_ptr<MetadataRound> next_round_;
+  std::weak_ptr<MetadataRound> last_round_;
+  Instant next_refresh_ = clock_.now() + options_.metadata_max_age;
   std::map<CoordinatorKey, Address> coordinators_;
   std::map<SlotKey, std::shared_ptr<Slot>> slots_;
   std::vector<std::weak_ptr<Connection>> own_connections_;
@@ -202,11 +207,10 @@ class ClusterClient {
   std::int64_t features_epoch_ = -1;
   int transaction_version_ = 0;
   int closings_ = 0;  // how often close() was called
-  std::uint64_t leader_changes_ = 0;
-  std::map<TopicNames, std::shared_ptr<MetadataQueue>> metadata_queues_;
   std::vector<std::weak_ptr<std::function<void()>>> interruptions_;
   std::function<void(const std::string&)> warning_handler_;
   WarningLimiter warnings_;
+  std::pair<Instant, std::string> last_failure_;
   Instant throttled_since_{};
   Instant throttled_until_{};
 };

@@ -26,31 +26,30 @@ struct Consumer::State {
 
   [[nodiscard]] Lock enter() const { return runtime.monitor()->enter(); }
   Status close(Lock& lock, Duration timeout) {
-    Status status;
-    if (runtime.status()) {
-      if (status = receiver.may_rebalance(); !status) return status;
-      status = after_closing(receiver.leave(lock, timeout),
-                             "the records since the last commit may be delivered again");
+    Failure failure;
+    if (!runtime.failure()) {
+      if (const Failure misuse = receiver.may_rebalance()) return status_of(misuse);
+      failure = after_closing(receiver.leave(lock, timeout),
+                              "the records since the last commit may be delivered again");
     }
     runtime.stop(lock);
-    return status;
+    return status_of(failure);
   }
+
   Status change(const TopicPartition& id,
                 const std::function<void(Assignment::Partition&)>& action) {
     const Lock lock = enter();
-    if (!runtime.status()) return runtime.status();
+    if (runtime.failure()) return status_of(runtime.failure());
     Assignment::Partition* partition = receiver.assignment().find(id);
     if (partition == nullptr)
-      return failed(NextStep::fix, to_string(id) + " is not assigned to this consumer", {},
-                    "after subscribe(), wait for on_assigned");
+      return status_of(wrong_call(to_string(id) + " is not assigned to this consumer",
+                                  "after subscribe(), wait for on_assigned"));
     action(*partition);
     return {};
   }
   Status move(const TopicPartition& id, Assignment::Start start, std::int64_t offset = -1) {
-    return change(id, [=](Assignment::Partition& it) {
-      Assignment::move(it, start, offset);
-      it.is_sought = true;
-    });
+    return change(
+        id, [&](Assignment::Partition& it) { receiver.assignment().seek(it, start, offset); });
   }
 
   Runtime runtime;
@@ -77,12 +76,12 @@ Consumer& Consumer::operator=(Consumer&& other) noexcept {
 
 Status Consumer::subscribe(const std::vector<std::string>& topics, RebalanceListener listener) {
   Lock lock = state_->enter();
-  return state_->receiver.subscribe(lock, topics, std::move(listener));
+  return status_of(state_->receiver.subscribe(lock, topics, std::move(listener)));
 }
 
 Status Consumer::assign(const std::vector<TopicPartition>& partitions) {
   Lock lock = state_->enter();
-  return state_->receiver.assign(lock, partitions);
+  return status_of(state_->receiver.assign(lock, partitions));
 }
 
 std::vector<TopicPartition> Consumer::assignment() const {
@@ -92,7 +91,8 @@ std::vector<TopicPartition> Consumer::assignment() const {
 
 Status Consumer::poll(Batch& batch, std::chrono::milliseconds timeout) {
   Lock lock = state_->enter();
-  return state_->receiver.poll(lock, batch, bounded(timeout), state_->settings.poll_records_max);
+  return status_of(
+      state_->receiver.poll(lock, batch, bounded(timeout), state_->settings.poll_records_max));
 }
 
 void Consumer::wake() {
@@ -102,17 +102,18 @@ void Consumer::wake() {
 
 Status Consumer::commit() {
   Lock lock = state_->enter();
-  return state_->receiver.commit_positions(lock, state_->settings.api_timeout);
+  return status_of(state_->receiver.commit_positions(
+      lock, state_->runtime.now() + state_->settings.api_timeout));
 }
 
 Status Consumer::commit(const std::vector<CommittedOffset>& offsets) {
   Lock lock = state_->enter();
-  return state_->receiver.commit(lock, offsets, state_->settings.api_timeout);
+  return status_of(state_->receiver.commit(lock, offsets));
 }
 
 Status Consumer::committed(const TopicPartition& partition, std::int64_t& offset) {
   Lock lock = state_->enter();
-  return state_->receiver.committed(lock, partition, offset);
+  return status_of(state_->receiver.committed(lock, partition, offset));
 }
 
 std::optional<std::int64_t> Consumer::position(const TopicPartition& partition) const {
@@ -124,8 +125,8 @@ std::optional<std::int64_t> Consumer::position(const TopicPartition& partition) 
 
 Status Consumer::seek(const TopicPartition& partition, std::int64_t offset) {
   if (offset < 0)
-    return failed(NextStep::fix, "seek() was given the offset " + std::to_string(offset), {},
-                  "use seek_to_beginning() or seek_to_end()");
+    return status_of(wrong_call("seek() was given the offset " + std::to_string(offset),
+                                "use seek_to_beginning() or seek_to_end()"));
   return state_->move(partition, Assignment::Start::known, offset);
 }
 

@@ -5,8 +5,6 @@
 #include "client/exactly_once_session.h"
 
 #include <algorithm>
-#include <asio/signal_set.hpp>
-#include <csignal>
 #include <exception>
 #include <optional>
 
@@ -21,6 +19,9 @@ namespace {
 // Positions that have only passed markers or aborted records are committed after this long.
 constexpr Duration idle_commit_delay = milliseconds(200);
 constexpr Duration session_leave_timeout = std::chrono::seconds(5);
+// After stop(), the last transaction gets this long. Giving it up is safe: the coordinator or a
+// successor ends it. With the time to leave, that is within the 30 s that Kubernetes allows.
+constexpr Duration session_stop_timeout = std::chrono::seconds(20);
 // Batches grow while the handler needs less than this, so that a slow one does not time out.
 constexpr Duration handler_time_aim = milliseconds(100);
 constexpr std::size_t first_batch_records_max = 500;
@@ -34,23 +35,26 @@ class ExactlyOnceSession::State {
         stops_on_signals_(signals == Signals::stop),
         runtime_(options, ClientRole::session) {}
   ~State() {
-    Lock lock = runtime_.monitor()->enter();
+    Lock lock = runtime_.enter();
     runtime_.stop(lock);
   }
 
-  Status run(const Handler& handler);
+  Failure run(const Handler& handler);
   void stop() {
-    const Lock lock = runtime_.monitor()->enter();
+    const Lock lock = runtime_.enter();
     note_stop();
   }
 
  private:
-  Status process_batches(Lock& lock, const Handler& handler);
-  Status transact(Lock& lock, const Handler& handler, const std::vector<CommittedOffset>& offsets);
+  Failure process_batches(Lock& lock, const Handler& handler);
+  Failure transact(Lock& lock, const Handler& handler, const std::vector<CommittedOffset>& offsets);
   void call_handler(Lock& lock, const Handler& handler);
-  Status recover(Lock& lock, const Status& failure);
+  Failure recover(Lock& lock, const Problem& problem);
+  void back_off(Lock& lock);
   void note_stop() {
-    is_stopping_ = true;
+    if (std::exchange(is_stopping_, true)) return;
+    cutoff_ = runtime_.now() + (is_working_ ? session_stop_timeout : Duration());
+    runtime_.set_cutoff(cutoff_);
     receiver_.wake();
   }
 
@@ -61,58 +65,65 @@ class ExactlyOnceSession::State {
   Receiver receiver_{runtime_};
   Batch batch_;
   std::size_t records_max_ = first_batch_records_max;
-  std::optional<Instant> failing_since_;
-  std::exception_ptr thrown_;  // by the handler
+  std::optional<Backoff> backoff_;  // while transactions keep failing
+  Instant cutoff_{};                // after stop()
+  std::exception_ptr thrown_;       // by the handler
   bool has_run_ = false;
+  bool is_working_ = false;
   bool is_stopping_ = false;
 };
 
-Status ExactlyOnceSession::State::run(const Handler& handler) {
-  Lock lock = runtime_.monitor()->enter();
-  if (!runtime_.status()) return runtime_.status();
+Failure ExactlyOnceSession::State::run(const Handler& handler) {
+  Lock lock = runtime_.enter();
+  if (runtime_.failure()) return runtime_.failure();
   if (topics_.empty() || !handler)
-    return failed(NextStep::fix, "a session needs at least one topic and a handler");
-  if (std::exchange(has_run_, true)) return failed(NextStep::fix, "the session is running already");
+    return wrong_call("a session needs at least one topic and a handler");
+  if (std::exchange(has_run_, true)) return wrong_call("the session is running already");
   if (stops_on_signals_) runtime_.host().on_stop_signal([this] { note_stop(); });
   // This ends the transaction of a predecessor, which would hold up the offsets.
-  Status status = sender_.init(lock, [this] { return is_stopping_; });
-  if (status.ok()) status = receiver_.subscribe(lock, topics_, {});
-  if (status.ok()) status = process_batches(lock, handler);
-  if (status.next == NextStep::retry && is_stopping_) status = {};
-  if (const Status left = receiver_.leave(lock, session_leave_timeout); !left)
-    runtime_.cluster().warn("leaving", left.text);
+  Failure failure = sender_.init(lock);
+  is_working_ = true;
+  if (!failure) failure = receiver_.subscribe(lock, topics_, {});
+  if (!failure) failure = process_batches(lock, handler);
+  if (failure && failure->cause == Cause::passing && is_stopping_) failure.reset();
+  runtime_.set_cutoff(Instant::max());
+  if (const Failure left = receiver_.leave(lock, session_leave_timeout))
+    runtime_.cluster().warn("leaving", status_of(left).text);
   runtime_.stop(lock);
   if (thrown_) std::rethrow_exception(thrown_);
-  return status;
+  return failure;
 }
 
-Status ExactlyOnceSession::State::process_batches(Lock& lock, const Handler& handler) {
+Failure ExactlyOnceSession::State::process_batches(Lock& lock, const Handler& handler) {
   while (!is_stopping_) {
     records_max_ =
         std::clamp<std::size_t>(records_max_, 1, runtime_.settings().receiver.poll_records_max);
-    if (Status polled = receiver_.poll(lock, batch_, idle_commit_delay, records_max_); !polled)
-      return polled;
+    if (Failure failure = receiver_.poll(lock, batch_, idle_commit_delay, records_max_))
+      return failure;
     const std::vector<CommittedOffset> offsets = receiver_.assignment().positions(true);
     if (offsets.empty() && batch_.empty()) continue;
-    const Status status = transact(lock, handler, offsets);
-    if (status.ok()) {
-      receiver_.assignment().note_committed(offsets);
-      failing_since_.reset();
-    } else if (Status recovered = recover(lock, status); !recovered) {
-      return recovered;
+    if (const Failure failure = transact(lock, handler, offsets)) {
+      if (Failure lasting = recover(lock, *failure)) return lasting;
+      continue;
     }
+    receiver_.assignment().note_committed(offsets);
+    backoff_.reset();
   }
   return {};
 }
 
-Status ExactlyOnceSession::State::transact(Lock& lock, const Handler& handler,
-                                           const std::vector<CommittedOffset>& offsets) {
+Failure ExactlyOnceSession::State::transact(Lock& lock, const Handler& handler,
+                                            const std::vector<CommittedOffset>& offsets) {
   // The lock has been held since the poll, so this is the generation that the records came under.
   const GroupMetadata group = receiver_.metadata_for(offsets);
   if (group.generation == unknown_generation)
-    return failed(NextStep::abort, "the member has lost its partitions");
-  if (Status begun = sender_.begin(lock); !begun) return begun;
-  if (Status staged = sender_.commit_offsets(lock, group, offsets); !staged) return staged;
+    return Problem{Scope::transaction, Cause::rebalanced, "the member has lost its partitions"};
+  if (Failure failure = sender_.begin(lock)) return failure;
+  if (Failure failure = sender_.commit_offsets(lock, group, offsets)) {
+    // The other input topics go on without a deleted one.
+    if (failure->cause == Cause::missing) failure->cause = Cause::aborted;
+    return failure;
+  }
   if (!batch_.empty()) call_handler(lock, handler);
   return sender_.commit(lock);
 }
@@ -127,7 +138,10 @@ void ExactlyOnceSession::State::call_handler(Lock& lock, const Handler& handler)
     thrown_ = std::current_exception();
   }
   lock.lock();
-  if (thrown_) sender_.note_failure(failed(NextStep::fix, "the handler threw an exception"));
+  if (thrown_) sender_.note_failure(wrong_call("the handler threw an exception"));
+  // The work of a slow handler still gets its chance to commit.
+  if (is_stopping_)
+    runtime_.set_cutoff(std::max(cutoff_, runtime_.now() + std::chrono::seconds(3)));
   const Duration taken = runtime_.clock().now() - begin;
   if (taken < handler_time_aim && batch_.size() == records_max_) records_max_ *= 2;
   if (taken > 10 * handler_time_aim) records_max_ = batch_.size() / 2;
@@ -135,26 +149,30 @@ void ExactlyOnceSession::State::call_handler(Lock& lock, const Handler& handler)
 
 // If the abort fails, or a commit's outcome is unknown, InitProducerId ends the transaction one way
 // or the other. The committed offsets then say which.
-Status ExactlyOnceSession::State::recover(Lock& lock, const Status& failure) {
-  const bool is_final = failure.next == NextStep::fix || thrown_;
-  Status ended = sender_.abort_or_defer(lock);
-  const Instant begin = failing_since_.value_or(runtime_.clock().now());
-  failing_since_ = begin;
-  while (!ended) {
-    ended = sender_.init(lock, [this, is_final] { return is_stopping_ || is_final; });
-    if (ended.next != NextStep::retry || is_stopping_ || is_final) break;
-    runtime_.monitor()->wait(lock, milliseconds(100), [this] { return is_stopping_; });
+Failure ExactlyOnceSession::State::recover(Lock& lock, const Problem& problem) {
+  const bool is_final = (needs_repair(problem.cause) && problem.scope != Scope::client) || thrown_;
+  if (is_final) note_stop();
+  if (!is_final)
+    runtime_.cluster().warn("transaction",
+                            "going back to the committed offsets: " + problem.detail);
+  Failure failure = sender_.abort(lock, true);
+  while (failure) {
+    failure = sender_.init(lock);
+    if (!failure || needs_repair(failure->cause) || runtime_.failure() || is_stopping_) break;
+    back_off(lock);
   }
-  if (is_final) return failure;
-  if (!ended) return ended;
-  runtime_.cluster().warn("transaction", "going back to the committed offsets: " +
-                                             failure.text.substr(0, failure.text.rfind(';')));
+  if (is_final || failure) return is_final ? problem : failure;
   receiver_.assignment().rewind();
   if (!batch_.empty()) records_max_ = std::min(records_max_, batch_.size()) / 2;
-  const Duration pause =
-      std::clamp((runtime_.clock().now() - begin) / 2, milliseconds(20), milliseconds(1000));
-  runtime_.monitor()->wait(lock, pause, [this] { return is_stopping_; });
+  back_off(lock);
   return {};
+}
+
+void ExactlyOnceSession::State::back_off(Lock& lock) {
+  if (!backoff_)
+    backoff_.emplace(RetryPolicy{.backoff_first = milliseconds(20)}, runtime_.now(),
+                     runtime_.cluster().seed());
+  runtime_.wait(lock, backoff_->next(runtime_.now()), [this] { return is_stopping_; });
 }
 
 ExactlyOnceSession::ExactlyOnceSession(std::vector<std::string> topics,
@@ -164,7 +182,7 @@ ExactlyOnceSession::ExactlyOnceSession(std::vector<std::string> topics,
 ExactlyOnceSession::~ExactlyOnceSession() = default;
 
 Status ExactlyOnceSession::run(const Handler& handler) {
-  return state_->run(handler);
+  return status_of(state_->run(handler));
 }
 
 void ExactlyOnceSession::stop() {
@@ -172,13 +190,14 @@ void ExactlyOnceSession::stop() {
 }
 
 void Transaction::send(const OutgoingRecord& record) {
-  Lock lock = sender_.runtime().monitor()->enter();
+  Lock lock = sender_.runtime().enter();
   sender_.send(lock, record, nullptr);
 }
 
 void Transaction::abort() {
-  const Lock lock = sender_.runtime().monitor()->enter();
-  sender_.note_failure(failed(NextStep::abort, "the handler has aborted its transaction"));
+  const Lock lock = sender_.runtime().enter();
+  sender_.note_failure(
+      {Scope::transaction, Cause::aborted, "the handler has aborted its transaction"});
 }
 
 }  // namespace fencepost::client

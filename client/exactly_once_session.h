@@ -64,7 +64,8 @@ class ExactlyOnceSession {
   // cluster cannot be reached at the start; fix; close. An exception from the handler passes
   // through. In every case the session has then left its group, and cannot run again.
   Status run(const Handler& handler);
-  // Makes run() return after the current transaction. Thread-safe, but not for a signal handler.
+  // Makes run() return after the current transaction, and within 30 s unless the handler takes
+  // longer. Thread-safe, but not for a signal handler.
   void stop();
 
  private:

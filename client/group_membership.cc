@@ -15,20 +15,36 @@ namespace fencepost::client {
 namespace {
 
 GroupMembershipOptions with_assignor(GroupMembershipOptions options) {
+  if (options.member.second_assignor) return options;
   options.member.assignor = options.protocol == GroupProtocol::cooperative
                                 ? Assignor::cooperative_sticky
                                 : Assignor::range;
   return options;
 }
 
+Instant before_stall(const MembershipState& state, Instant time) {
+  const std::optional<Duration> interval = state.options.max_poll_interval;
+  return interval && !state.is_poll_overdue()
+             ? std::min(time, state.polled_at + *interval + milliseconds(1))
+             : time;
+}
+
+asio::awaitable<void> leave_if_stalled(MembershipPointer state) {
+  state->look_for_stall();
+  if (!state->is_in_join_round && std::exchange(state->must_leave, false))
+    co_await leave_group(state);
+}
+
 // Heartbeats until the callback has ended.
 asio::awaitable<void> beat(MembershipPointer state, std::shared_ptr<Event> is_over,
                            KeepAlive keep_alive) {
-  while (!is_over->is_set()) {
-    const Instant next = state->cluster.clock().now() + state->options.heartbeat_interval;
-    const bool is_done = co_await wait_until(*is_over, state->cluster.clock(), next);
+  Clock& clock = state->cluster.clock();
+  for (Instant last = state->asked_at; !is_over->is_set(); last = clock.now()) {
+    const Instant next = before_stall(*state, last + state->options.heartbeat_interval);
+    const bool is_done = co_await wait_until(*is_over, clock, next);
     if (is_done) co_return;
-    if (!state->is_poll_overdue()) co_await keep_alive(state);
+    co_await leave_if_stalled(state);
+    if (!state->is_lost) co_await keep_alive(state);
   }
 }
 
@@ -54,6 +70,7 @@ asio::awaitable<void> run_callback(MembershipPointer state, PartitionsCallback c
 
 void MembershipState::grant(const std::string& member_id, std::int32_t generation,
                             const std::vector<TopicPartition>& assignment) {
+  if (is_lost) return;
   if (member_id != shown.member_id) granted.clear();
   shown.member_id = member_id;
   newest_generation = generation;
@@ -70,18 +87,58 @@ void MembershipState::update_shown_generation() {
   }
 }
 
-void MembershipState::note_failure(const std::string& step, const Error& error) {
-  if (!failing_since.has_value()) failing_since = asked_at;
-  if (is_stopping) return;
-  cluster.warn_if_lasting(
-      *failing_since, "membership",
-      step + " of group " + shown.group_id + " keeps failing, retrying: " + error.text);
+CallOptions MembershipState::next_call() {
+  asked_at = cluster.clock().now();
+  return {.fresh_lookup = std::exchange(fresh_lookup, false)};
 }
 
-void MembershipState::note_failure(const std::string& step, protocol::ErrorCode code) {
+CallOptions MembershipState::next_heartbeat() {
+  CallOptions call = next_call();
+  call.timeout = std::min(cluster.options().connection.request_timeout, session_timeout() / 2);
+  if (newest_generation != unknown_generation) call.deadline = asked_at + session_timeout();
+  return call;
+}
+
+void MembershipState::look_for_stall() {
+  if (!is_poll_overdue() || std::exchange(last_poll_before_stall, polled_at) == polled_at) return;
+  cluster.warn("stall",
+               "poll() was not called within max.poll.interval.ms, so this member of group " +
+                   shown.group_id +
+                   " gives up its partitions; lower max.poll.records, or raise the interval");
+  must_leave = true;
+  note_loss();
+}
+
+Result<void> MembershipState::note_failure(const std::string& step, const Error& error) {
+  // A login that has worked is retried below, so only FindCoordinator can have been refused.
+  if (error.kind == ErrorKind::refused && callbacks.on_denied && cluster.has_reached_cluster())
+    callbacks.on_denied({Scope::call, Cause::denied, error.text});
+  else if (!is_retriable(error))
+    return error;
+  if (!backoff)
+    backoff.emplace(RetryPolicy{.backoff_first = options.retry_backoff}, asked_at, cluster.seed());
+  if (options.loses_unconfirmed_partitions && newest_generation != unknown_generation &&
+      cluster.clock().now() >= confirmed_at + session_timeout())
+    note_loss();
+  if (!is_stopping)
+    cluster.warn_if_lasting(
+        backoff->begin(), "membership",
+        step + " of group " + shown.group_id + " keeps failing, retrying: " + error.text);
+  return {};
+}
+
+Result<void> MembershipState::note_failure(const std::string& step, protocol::ErrorCode code,
+                                           bool may_pass) {
+  const Problem problem = problem_of(Scope::call, step + " of group " + shown.group_id, code);
+  if (problem.cause == Cause::denied && callbacks.on_denied) {
+    callbacks.on_denied(problem);
+  } else if (!may_pass && !is_worth_retrying(code)) {
+    refusal = code;
+    return Error{ErrorKind::refused, problem.detail};
+  }
   // A JoinGroup may rightly have waited long for this answer.
-  if (!failing_since.has_value()) failing_since = cluster.clock().now();
-  note_failure(step, Error{ErrorKind::stalled, explained(code)});
+  asked_at = cluster.clock().now();
+  return note_failure(step, Error{ErrorKind::stalled, explained(code)});
 }
 
 asio::awaitable<void> run_with_heartbeats(MembershipPointer state,
@@ -109,18 +166,40 @@ asio::awaitable<void> call_back(MembershipPointer state, PartitionsCallback call
   co_await run_with_heartbeats(state, task, std::move(keep_alive));
 }
 
-asio::awaitable<void> pause(MembershipPointer state, Duration duration) {
-  do {
-    const Instant until = state->cluster.clock().now() + duration;
-    co_await wait_until(*state->stopping, state->cluster.clock(), until);
-    duration = state->options.heartbeat_interval;
-  } while (state->is_poll_overdue() && !state->is_stopping);
+asio::awaitable<void> pause(MembershipPointer state) {
+  Clock& clock = state->cluster.clock();
+  Instant end = state->asked_at + state->options.heartbeat_interval;
+  if (state->backoff) end = state->backoff->next(clock.now());
+  for (state->look_for_stall(); clock.now() < end; state->look_for_stall()) {
+    if (state->is_stopping || state->is_lost) break;
+    state->woken->reset();
+    co_await wait_until(*state->woken, clock, before_stall(*state, end));
+  }
 }
 
-asio::awaitable<void> lose_all(MembershipPointer state) {
-  state->show_nothing();
-  std::vector<TopicPartition> lost = std::exchange(state->owned, {});
-  co_await call_back(state, state->callbacks.on_lost, std::move(lost), KeepAlive());
+asio::awaitable<void> settle_losses(MembershipPointer state) {
+  while (true) {
+    co_await leave_if_stalled(state);
+    state->woken->reset();
+    if (std::exchange(state->is_lost, false)) {
+      std::vector<TopicPartition> lost = std::exchange(state->owned, {});
+      co_await call_back(state, state->callbacks.on_lost, std::move(lost), KeepAlive());
+    } else if (state->is_poll_overdue() && !state->is_stopping) {
+      co_await state->woken->wait();
+    } else {
+      co_return;
+    }
+  }
+}
+
+asio::awaitable<void> leave_group(MembershipPointer state) {
+  Clock& clock = state->cluster.clock();
+  Backoff backoff({}, clock.now(), state->cluster.seed());
+  while (true) {
+    const bool may_retry = co_await state->send_leave();
+    if (!may_retry || backoff.is_lasting(clock.now())) break;
+    co_await clock.sleep_until(backoff.next(clock.now()));
+  }
 }
 
 std::vector<TopicPartition> without(std::vector<TopicPartition> from,
@@ -130,15 +209,6 @@ std::vector<TopicPartition> without(std::vector<TopicPartition> from,
   return from;
 }
 
-bool is_worth_retrying(protocol::ErrorCode code) {
-  return protocol::is_retriable(code) || code == protocol::ErrorCode::unknown_server_error ||
-         code == protocol::ErrorCode::broker_not_available;
-}
-
-Error refusal(const MembershipState& state, const std::string& step, protocol::ErrorCode code) {
-  return error_of(step + " of group " + state.options.member.group_id, code);
-}
-
 GroupMembership::GroupMembership(ClusterClient& cluster, GroupMembershipOptions options,
                                  RebalanceCallbacks callbacks)
     : state_(std::make_shared<MembershipState>(cluster, with_assignor(std::move(options)),
@@ -146,9 +216,8 @@ GroupMembership::GroupMembership(ClusterClient& cluster, GroupMembershipOptions 
 
 Task<void> GroupMembership::run() {
   const MembershipPointer state = state_;
-  state->stopping = std::make_unique<Event>(co_await asio::this_coro::executor);
-  if (state->is_stopping) state->stopping->set();
-  poll();
+  state->woken = std::make_unique<Event>(co_await asio::this_coro::executor);
+  state->polled_at = state->cluster.clock().now();
   ClusterClient::Lease lease = state->cluster.lease();
   Result<void> ended;
   if (state->options.protocol == GroupProtocol::consumer)
@@ -163,7 +232,7 @@ Task<void> GroupMembership::run() {
 void GroupMembership::stop() {
   state_->stop();
   // The round may wait for a member that is gone; leaving behind it would wait as well.
-  if (state_->is_in_join_round) state_->cluster.close();
+  if (state_->is_in_join_round) state_->cluster.interrupt();
 }
 
 GroupMetadata GroupMembership::metadata() const {
@@ -180,7 +249,20 @@ GroupMetadata GroupMembership::newest_metadata() const {
   metadata.generation = state_->newest_generation;
   return metadata;
 }
+bool GroupMembership::is_confirmed() const {
+  return state_->newest_generation != unknown_generation &&
+         state_->cluster.clock().now() < state_->confirmed_at + state_->session_timeout();
+}
+
+protocol::ErrorCode GroupMembership::refusal() const {
+  return state_->refusal;
+}
+
 void GroupMembership::poll() {
+  if (state_->woken != nullptr && state_->is_poll_overdue()) {
+    state_->look_for_stall();
+    state_->woken->set();
+  }
   state_->polled_at = state_->cluster.clock().now();
 }
 const std::vector<TopicPartition>& GroupMembership::owned() const {

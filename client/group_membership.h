@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "client/group/group_member.h"
+#include "client/routing/problem.h"
 
 namespace fencepost::client {
 
@@ -28,24 +29,29 @@ using PartitionsCallback = std::function<asio::awaitable<void>(std::vector<Topic
 struct RebalanceCallbacks {
   PartitionsCallback on_assigned;  // they are ours
   PartitionsCallback on_revoked;   // we give them up; the rebalance waits for it
-  PartitionsCallback on_lost;      // the group has thrown us out: they may be another's already
+  PartitionsCallback on_lost;      // the session has expired: they may be another's already
+  // If set, a missing ACL is reported here and retried, and does not end the membership.
+  std::function<void(const Problem&)> on_denied = {};
 };
 
 struct GroupMembershipOptions {
-  GroupMemberOptions member;  // its assignor follows from the protocol
+  GroupMemberOptions member;  // its assignor follows from the protocol, unless it has two
   GroupProtocol protocol = GroupProtocol::eager;
   Duration heartbeat_interval =
       std::chrono::seconds(3);  // the consumer protocol's come from brokers
-  // How often the leader of a classic group looks whether topics have got partitions
+  // How often a member of a classic group looks whether topics have got partitions
   // (metadata.max.age.ms). After a topic that is missing it looks with every heartbeat.
   Duration metadata_max_age = std::chrono::minutes(5);
   Duration retry_backoff = milliseconds(100);
   // Of the member id of the consumer protocol; nothing: it is like no other.
   std::optional<std::uint64_t> seed = std::nullopt;
-  // As max.poll.interval.ms. When poll() has not been called for this long, heartbeats stop, so the
-  // session expires and the partitions move. After the next poll() the member gets on_lost and
-  // rejoins. Unset: heartbeats continue as long as the executor runs.
+  // As max.poll.interval.ms. When poll() has not been called for this long, the member leaves the
+  // group and gets on_lost; the place of a static one is kept until its session expires. It rejoins
+  // after the next poll(). Unset: heartbeats continue as long as the executor runs.
   std::optional<Duration> max_poll_interval = std::nullopt;
+  // False for a member whose every write is fenced: it keeps its partitions through an outage,
+  // until the coordinator says otherwise. See is_confirmed().
+  bool loses_unconfirmed_partitions = true;
 };
 
 struct MembershipState;
@@ -80,6 +86,11 @@ class GroupMembership {
   // lets a plain commit inside a cooperative on_revoked pass, as in Java's consumer.
   GroupMetadata newest_metadata() const;
   const std::vector<TopicPartition>& owned() const;
+  // Whether the coordinator has confirmed this member within the session timeout. Otherwise its
+  // partitions may be another's. They are lost when a request fails after that time.
+  bool is_confirmed() const;
+  // The code with which the coordinator has refused this member for good.
+  protocol::ErrorCode refusal() const;
   // How often the group has been joined.
   int joins() const;
 

@@ -75,6 +75,12 @@ client_sources += files(
   'routing/cluster_warnings.cc',
   'routing/interruptions.cc',
   'routing/shared_metadata.cc',
+  'routing/metadata_cache.cc',
+  'routing/problem.cc',
+  'consumer/offset_lister.cc',
+  'group/offset_topics.cc',
+  'network/connection_versions.cc',
+  'producer/produce_results.cc',
 )
 
 client_lib = static_library('client', client_sources, override_options: one_unit,
@@ -85,7 +91,10 @@ client = declare_dependency(link_with: client_lib, dependencies: [protocol, asio
 # The blocking interface. It is a library of its own, because the program does not use it.
 client_blocking_lib = static_library('client_blocking', files(
   'blocking/assignment.cc',
+  'blocking/assignment_starts.cc',
   'blocking/batch_writer.cc',
+  'blocking/committer.cc',
+  'blocking/subscription.cc',
   'blocking/client_settings.cc',
   'blocking/delivery.cc',
   'blocking/host.cc',

@@ -1,6 +1,7 @@
 #include "client/producer.h"
 
 #include "client/blocking/sender.h"
+#include "client/blocking/statuses.h"
 
 namespace fencepost::client {
 
@@ -8,7 +9,7 @@ struct Producer::State {
   explicit State(const ClientOptions& options) : runtime(options, ClientRole::producer) {}
   ~State() {
     Lock lock = enter();
-    const Status closed = sender.close(lock, std::chrono::seconds(30));
+    const Status closed = status_of(sender.close(lock, std::chrono::seconds(30)));
     if (!closed) runtime.settings().on_warning("closing the producer: " + closed.text);
   }
   [[nodiscard]] Lock enter() const { return runtime.monitor()->enter(); }
@@ -31,27 +32,27 @@ Delivery Producer::send(const OutgoingRecord& record) {
 
 Status Producer::flush() {
   Lock lock = state_->enter();
-  return state_->sender.flush(lock);
+  return status_of(state_->sender.flush(lock));
 }
 
 Status Producer::begin() {
   Lock lock = state_->enter();
-  return state_->sender.begin(lock);
+  return status_of(state_->sender.begin(lock));
 }
 
 Status Producer::commit() {
   Lock lock = state_->enter();
-  return state_->sender.commit(lock);
+  return status_of(state_->sender.commit(lock));
 }
 
 Status Producer::abort() {
   Lock lock = state_->enter();
-  return state_->sender.abort(lock);
+  return status_of(state_->sender.abort(lock));
 }
 
 Status Producer::close(std::chrono::milliseconds timeout) {
   Lock lock = state_->enter();
-  return state_->sender.close(lock, bounded(timeout));
+  return status_of(state_->sender.close(lock, bounded(timeout)));
 }
 
 }  // namespace fencepost::client

@@ -44,8 +44,8 @@ class Delivery {
   std::int64_t index_ = 0;
 };
 
-// Any thread may make any call, except that the destructor must be the last. While flush(),
-// begin(), commit() or abort() runs, other calls wait for it.
+// Any thread may make any call, except that the destructor must be the last. While begin(),
+// commit() or abort() runs, other calls wait for it.
 class Producer {
  public:
   // Reads the settings. It connects at the first call.
@@ -55,9 +55,9 @@ class Producer {
   Producer(Producer&&) noexcept;
   Producer& operator=(Producer&&) noexcept;
 
-  // Copies the record into a batch. It waits up to max.block.ms for the metadata of a new topic and
-  // for room in buffer.memory. With a transactional.id it needs an open transaction, which cannot
-  // commit after any send has failed.
+  // Copies the record into a batch. It waits up to max.block.ms in all, for the metadata of a new
+  // topic and for room in buffer.memory. With a transactional.id it needs an open transaction,
+  // which cannot commit after any send has failed.
   Delivery send(const OutgoingRecord& record);
   Delivery send(std::string_view topic, NullableBytes key, NullableBytes value,
                 std::span<const Header> headers = {}) {
@@ -67,13 +67,13 @@ class Producer {
                 std::initializer_list<Header> headers) {
     return send({topic, key, value, {headers.begin(), headers.size()}});
   }
-  // Waits until every record is acknowledged or has failed; each batch has delivery.timeout.ms.
-  // Returns the first failure of the transaction, or else since the last flush(). A batch that
-  // fails takes all queued records with it. Their Delivery says which of them to send again.
+  // Waits for the results of the records sent so far, at most delivery.timeout.ms. Other threads
+  // can go on sending. Returns the first failure of the transaction, or else since the last
+  // flush(). Each record's Delivery says whether to send it again.
   Status flush();
 
   // Opens a transaction. The first call also fences older producers with this transactional.id,
-  // and waits up to max.block.ms for that. Errors: retry, fix, close.
+  // and waits up to max.block.ms for that, but at least 2 s. Errors: retry, fix, close.
   Status begin();
   // Flushes and commits. After abort or fix, nothing is committed: call abort(). After close,
   // nothing is committed either. After verify the outcome is unknown and this producer is finished;

@@ -70,7 +70,8 @@ class TcpChannel : public Channel {
         frame_bytes_max_(frame_bytes_max) {}
 
   // Once, before anything else. Errors: as TcpTransport::connect().
-  Task<void> establish_tls(protocol::tls::Session session, Duration patience);
+  Task<void> establish_tls(protocol::tls::Session session, Duration patience,
+                           bool has_reached_cluster);
 
   Task<void> send(Frame frame) override;
   Task<SharedBytes> receive() override;
@@ -178,7 +179,8 @@ Task<void> TcpChannel::write_encrypted() {
   co_return Result<void>();
 }
 
-Task<void> TcpChannel::establish_tls(protocol::tls::Session session, Duration patience) {
+Task<void> TcpChannel::establish_tls(protocol::tls::Session session, Duration patience,
+                                     bool has_reached_cluster) {
   tls_.emplace(std::move(session));
   incoming_.resize(encrypted_bytes_at_once);
   const Alarm alarm(socket_, patience);
@@ -189,7 +191,7 @@ Task<void> TcpChannel::establish_tls(protocol::tls::Session session, Duration pa
     const std::string reason = alarm.has_rung() ? "timed out" : step.error().text;
     co_return Error{is_untrusted ? ErrorKind::untrusted : ErrorKind::cannot_connect,
                     "cannot connect to " + address_ + ": establishing TLS: " + reason +
-                        std::string(was_heard_ ? "" : protocol_advice)};
+                        std::string(was_heard_ || has_reached_cluster ? "" : protocol_advice)};
   }
   co_return Result<void>();
 }
@@ -353,7 +355,8 @@ Task<std::unique_ptr<Channel>> TcpTransport::open_channel(std::string host, int 
   auto channel = std::make_unique<TcpChannel>(std::move(socket), address, frame_bytes_max_);
   if (tls_) {
     protocol::tls::Session session(tls_->context, name, tls_->verifies_host);
-    Result<void> established = co_await channel->establish_tls(std::move(session), patience_);
+    Result<void> established =
+        co_await channel->establish_tls(std::move(session), patience_, directory_->knows_cluster());
     if (!established) co_return established.error();
   }
   co_return std::unique_ptr<Channel>(std::move(channel));

@@ -40,7 +40,7 @@ Task<protocol::ListTransactionsResponse> list_once_loaded(
     ClusterClient& cluster, std::int32_t broker_id, protocol::ListTransactionsRequest request) {
   RetryPolicy policy;
   policy.time_max = cluster.options().connection.request_timeout;
-  Backoff backoff(policy, cluster.clock().now(), 0);
+  Backoff backoff(policy, cluster.clock().now(), cluster.seed());
   while (true) {
     Result<protocol::ListTransactionsResponse> response =
         co_await cluster.call_broker(broker_id, request);
@@ -159,7 +159,8 @@ Task<DescribedTransaction> describe_transaction(ClusterClient& cluster,
     options.fresh_lookup = fresh_lookup;
     return describe_once(cluster, transactional_id, options);
   };
-  co_return co_await run_with_retries(cluster.clock(), policy, 0, attempt, state_error);
+  co_return co_await run_with_retries(cluster.clock(), policy, cluster.seed(), attempt,
+                                      state_error);
 }
 
 Task<std::vector<PartitionProducers>> describe_producers(ClusterClient& cluster,

@@ -1,6 +1,7 @@
 // The steps of a transaction. Each repeats its request while that helps; what is left over becomes
 // an outcome.
 #include "client/transactional_producer.h"
+#include "client/group/offset_topics.h"
 
 namespace fencepost::client {
 
@@ -52,7 +53,6 @@ struct TransactionalProducer::State {
   bool needs_new_epoch = false;   // a copy of a request may still be on its way
   bool is_uncertain = false;      // an EndTxn of this decision may have taken effect untold
   bool has_stray_record = false;  // append() outside of a transaction, not told yet
-  std::uint64_t draws = 0;
 
   RetryPolicy policy(const char* step) const {
     RetryPolicy policy;
@@ -62,7 +62,12 @@ struct TransactionalProducer::State {
         warn_of_retries(cluster, step, options.transactional_id.value_or("a producer"));
     return policy;
   }
-  std::uint64_t seed() { return options.pipeline.seed * 31 + ++draws; }
+  std::uint64_t seed() const { return cluster.seed() + options.pipeline.seed; }
+  const CommittedOffset* without_topic(const std::vector<CommittedOffset>& offsets) const {
+    for (const CommittedOffset& it : offsets)
+      if (topic_error_of(cluster.metadata(), it) != ErrorCode::none) return &it;
+    return nullptr;
+  }
   bool is_transactional() const { return options.transactional_id.has_value(); }
   bool is_in_transaction() const {
     return phase == Phase::open || phase == Phase::committing || phase == Phase::must_abort;
@@ -141,8 +146,16 @@ Task<protocol::TxnOffsetCommitResponse> commit_offsets_once(std::shared_ptr<Stat
                                                             bool fresh) {
   ProducerOverrides overrides;
   overrides.call.fresh_lookup = fresh;
+  const Result<void> prepared =
+      co_await prepare_commit(state->cluster, group.group_id, offsets, overrides.call);
+  if (!prepared)
+    co_return Error{is_retriable(prepared.error()) ? ErrorKind::stalled : prepared.error().kind,
+                    prepared.error().text};
+  if (const CommittedOffset* lost = state->without_topic(offsets))
+    co_return Error{ErrorKind::stalled,
+                    "the topic of " + to_string(lost->partition) + " is deleted or denied"};
   Result<protocol::TxnOffsetCommitResponse> response =
-      co_await state->session->txn_offset_commit(std::move(group), std::move(offsets), overrides);
+      co_await state->session->txn_offset_commit(std::move(group), std::move(offsets));
   if (may_come_late(response)) state->needs_new_epoch = true;
   co_return response;
 }
@@ -186,20 +199,6 @@ asio::awaitable<ProducerOutcome> take_identity(std::shared_ptr<State> state,
     state->pipeline->begin_epoch();
   }
   co_return outcome;
-}
-
-// After a failure without a transaction: what was given up with it has left gaps in the sequences,
-// which a new producer id does not have. Until it has one the producer keeps its failure.
-template <class State>
-asio::awaitable<void> begin_anew(std::shared_ptr<State> state) {
-  co_await state->pipeline->drain();
-  if (state->pipeline->needs_new_epoch()) {
-    Result<protocol::InitProducerIdResponse> renewed =
-        co_await init_once(state, ProducerOverrides(), false);
-    if (!renewed || renewed->error_code != ErrorCode::none) co_return;
-    state->pipeline->begin_epoch();
-  }
-  state->pipeline->begin_transaction(false);
 }
 
 // The same producer with the next epoch (KIP-360). Brokers that do not know that give one as to a
@@ -290,7 +289,8 @@ asio::awaitable<ProducerOutcome> TransactionalProducer::begin() {
         "transaction");
   if (state->needs_new_epoch || state->pipeline->needs_new_epoch()) {
     ProducerOutcome bumped = co_await bump_epoch(state);
-    state->note(bumped);
+    // The same request may be repeated by the next begin(). An init() could fence a successor.
+    if (bumped.verdict == Verdict::fenced) state->note(bumped);
     if (!bumped.ok()) co_return bumped;
   }
   if (std::exchange(state->has_stray_record, false)) co_return misuse(stray_record);
@@ -326,7 +326,8 @@ asio::awaitable<ProducerOutcome> TransactionalProducer::commit_offsets(
   Attempt<protocol::TxnOffsetCommitResponse> stage = [state, group, offsets](bool fresh) {
     return commit_offsets_once(state, group, offsets, fresh);
   };
-  const RetryPolicy policy = state->policy("TxnOffsetCommit");
+  RetryPolicy policy = state->policy("TxnOffsetCommit");
+  policy.should_stop = [&] { return state->without_topic(offsets) != nullptr; };
   Result<protocol::TxnOffsetCommitResponse> staged =
       co_await run_with_retries(state->cluster.clock(), policy, state->seed(), stage);
   const std::string step = "TxnOffsetCommit of group " + group_id + refused_part(staged);
@@ -359,7 +360,7 @@ asio::awaitable<ProducerOutcome> TransactionalProducer::flush() {
   if (state->is_transactional())
     state->note(outcome);
   else if (!outcome.ok())
-    co_await begin_anew(state);
+    state->pipeline->begin_transaction(false);
   co_return outcome;
 }
 

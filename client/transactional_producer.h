@@ -63,8 +63,7 @@ class TransactionalProducer {
   bool has_room() const;
   asio::awaitable<ProducerOutcome> wait_for_room();
   // All that was appended is acknowledged, or the first failure. Without a transactional.id a
-  // failure is told once: what was appended until then is given up (some of it may be written), and
-  // what comes later is written.
+  // failure is told once, and costs only the records at fault, or else their batch.
   asio::awaitable<ProducerOutcome> flush();
   // flush() and EndTxn. After an error nothing of it is committed, except after unknown_outcome.
   asio::awaitable<ProducerOutcome> commit();

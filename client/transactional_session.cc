@@ -71,7 +71,7 @@ protocol::TxnOffsetCommitRequest commit_request(const GroupMetadata& group,
     if (topic == request.topics.end()) {
       topic = request.topics.emplace(request.topics.end());
       topic->name = name;
-      topic->topic_id = cluster.topic_id(name);
+      topic->topic_id = it.topic_id.is_zero() ? cluster.topic_id(name) : it.topic_id;
     }
     protocol::TxnOffsetCommitRequest::TxnOffsetCommitRequestPartition partition;
     partition.partition_index = it.partition.partition;

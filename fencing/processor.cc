@@ -93,7 +93,7 @@ class Processor::Runtime {
                              .backoff_first = start_backoff,
                              .backoff_max = start_backoff,
                              .repeat_unknown_outcome = true},
-                            clock_.now(), 0);
+                            clock_.now(), data_client_->seed());
     for (bool is_first = true;; is_first = false) {
       const Result<PartitionCounts> counts =
           co_await count_partitions(*data_client_, options_.input, topic);

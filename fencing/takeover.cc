@@ -58,7 +58,7 @@ Task<client::FetchedOffset> fetch_stable_offset(client::ClusterClient& cluster,
     return fetch_once(&group, &options, &is_warned, fresh);
   };
   Result<protocol::OffsetFetchResponse> fetched =
-      co_await client::run_with_retries(cluster.clock(), policy, options.pipeline.seed, attempt);
+      co_await client::run_with_retries(cluster.clock(), policy, cluster.seed(), attempt);
   if (!fetched) co_return fetched.error();
   const ErrorCode code = client::first_error(*fetched);
   if (code != ErrorCode::none)

@@ -44,7 +44,7 @@ Task<std::vector<FetchedOffset>> sample_offsets(ClusterClient& cluster, std::str
     return cluster.call_coordinator(CoordinatorType::group, group, request, call);
   };
   const Result<protocol::OffsetFetchResponse> response =
-      co_await run_with_retries(cluster.clock(), policy, 0, attempt, group_error);
+      co_await run_with_retries(cluster.clock(), policy, cluster.seed(), attempt, group_error);
   if (!response) co_return response.error();
   if (response->error_code != protocol::ErrorCode::none)
     co_return error_of("OffsetFetch of " + group, response->error_code);

@@ -29,7 +29,7 @@ RetryPolicy group_lookup_policy(const ClusterClient& cluster) {
 template <class Request>
 Task<typename Request::Response> ask_group_coordinator(ClusterClient& cluster, std::string group,
                                                        Request request) {
-  Backoff backoff(group_lookup_policy(cluster), cluster.clock().now(), 0);
+  Backoff backoff(group_lookup_policy(cluster), cluster.clock().now(), cluster.seed());
   while (true) {
     CallOptions call;
     call.fresh_lookup = backoff.needs_fresh_lookup();
@@ -105,7 +105,7 @@ GroupDescription description_of(const protocol::ListGroupsResponse::ListedGroup&
 
 asio::awaitable<void> list_groups_of(ClusterClient& cluster, std::int32_t broker_id,
                                      GroupListing* listing) {
-  Backoff backoff(group_lookup_policy(cluster), cluster.clock().now(), 0);
+  Backoff backoff(group_lookup_policy(cluster), cluster.clock().now(), cluster.seed());
   const protocol::ListGroupsRequest request;
   const std::string step = "ListGroups of broker " + std::to_string(broker_id);
   while (true) {

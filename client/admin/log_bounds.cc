@@ -96,7 +96,8 @@ Task<BoundsByPartition> list_log_bounds(ClusterClient& cluster,
                                         std::set<TopicPartition> partitions) {
   BoundsByPartition all;
   Clock& clock = cluster.clock();
-  Backoff backoff({.backoff_first = bounds_backoff, .backoff_max = bounds_backoff}, clock.now(), 0);
+  Backoff backoff({.backoff_first = bounds_backoff, .backoff_max = bounds_backoff}, clock.now(),
+                  cluster.seed());
   for (int attempt = 0; attempt < bounds_attempts_max && !partitions.empty(); ++attempt) {
     if (attempt > 0) {
       const auto again = backoff.after(protocol::ErrorCode::not_leader_or_follower, clock.now());

@@ -50,7 +50,7 @@ Task<protocol::FetchResponse> fetch_unfiltered(ClusterClient& cluster, TopicPart
   const Instant deadline = cluster.clock().now() + policy.time_max;
   while (true) {
     Result<protocol::FetchResponse> response =
-        co_await run_with_retries(cluster.clock(), policy, 0, attempt);
+        co_await run_with_retries(cluster.clock(), policy, cluster.seed(), attempt);
     if (!response || !is_withheld(*response)) co_return response;
     const Instant again = cluster.clock().now() + milliseconds(response->throttle_time_ms);
     if (again > deadline)

@@ -3,44 +3,21 @@
 #include <algorithm>
 #include <utility>
 
-#include "client/blocking/statuses.h"
-#include "client/group/membership_state.h"
 #include "client/routing/retry.h"
 
 namespace fencepost::client {
 
 using protocol::ErrorCode;
 
-Task<std::vector<FetchedOffset>> read_stable_offsets(GroupMember& group,
-                                                     std::vector<TopicPartition> partitions,
-                                                     bool fresh_lookup) {
-  MemberOverrides overrides;
-  overrides.call.fresh_lookup = fresh_lookup;
-  const Result<protocol::OffsetFetchResponse> response =
-      co_await group.offset_fetch(partitions, true, overrides);
-  if (!response) co_return response.error();
-  const ErrorCode code =
-      response->groups.empty() ? response->error_code : response->groups.front().error_code;
-  std::map<TopicPartition, FetchedOffset> answered;
-  for (const FetchedOffset& it : fetched_offsets(*response)) answered[it.partition] = it;
-  std::vector<FetchedOffset> offsets;
-  for (const TopicPartition& partition : partitions) {
-    const auto found = answered.find(partition);
-    FetchedOffset& offset = offsets.emplace_back();
-    offset.error_code = ErrorCode::unknown_topic_or_partition;
-    if (found != answered.end()) offset = found->second;
-    if (code != ErrorCode::none) offset.error_code = code;
-  }
-  co_return offsets;
-}
-
 Assignment::Assignment(Runtime& runtime)
     : runtime_(runtime),
       settings_(runtime.settings().receiver),
       fetcher_(runtime.executor(), runtime.cluster(), settings_.fetcher),
+      lister_(runtime.cluster(), settings_.fetcher.isolation_level),
       group_(runtime.cluster(), settings_.membership.member) {}
 
-void Assignment::add(const std::vector<TopicPartition>& partitions) {
+void Assignment::add(const std::vector<TopicPartition>& partitions, bool is_subscribed) {
+  is_subscribed_ = is_subscribed;
   for (const TopicPartition& id : partitions) {
     Pointer& partition = partitions_[id];
     if (partition != nullptr) continue;
@@ -79,38 +56,75 @@ void Assignment::move(Partition& partition, Start start, std::int64_t offset,
   partition.out_of_range.reset();
   partition.is_ready = partition.is_sought = false;
   partition.problem = {};
+  partition.not_before = {};
+  partition.stream.suspend();
+  partition.stream.expect_topic(partition.topic_id);
   if (start == Start::known) partition.stream.seek(offset, leader_epoch);
-  if (start != Start::known || partition.is_paused) partition.stream.suspend();
+  if (partition.is_paused) partition.stream.suspend();
   partition.stream.wake();
   partition.changed.set();
 }
 
-// The buffers of a paused partition would use up the memory of the others.
+void Assignment::seek(Partition& partition, Start start, std::int64_t offset) {
+  follow_topic(partition);
+  move(partition, start, offset);
+  partition.is_sought = true;
+}
+
 void Assignment::set_paused(Partition& partition, bool is_paused) {
   if (std::exchange(partition.is_paused, is_paused) == is_paused) return;
   partition.problem = {};
+  partition.is_ready = false;
   partition.changed.set();
-  if (partition.start == Start::known)
-    move(partition, Start::known, partition.stream.position(), partition.stream.leader_epoch());
+  if (partition.start != Start::known) return;
+  if (is_paused)
+    partition.stream.pause();
+  else
+    partition.stream.resume();
+}
+
+// The group may have an offset in the new topic already.
+bool Assignment::follow_topic(Partition& partition) {
+  if (partition.start != Start::known) return false;
+  const TopicPartition& id = partition.stream.partition();
+  if (partition.topic_id.is_zero()) partition.topic_id = partition.stream.topic_id();
+  const Uuid& fetched = partition.stream.topic_id();
+  if ((fetched.is_zero() || fetched == partition.topic_id) &&
+      !runtime_.cluster().metadata().is_recreated(id.topic, partition.topic_id))
+    return false;
+  runtime_.cluster().warn(
+      "recreated topic",
+      "topic " + id.topic + " was deleted and created again, so its positions start over");
+  partition.topic_id = {};
+  partition.restart.reset();
+  partition.committed = -1;
+  move(partition, Start::committed);
+  return true;
 }
 
 void Assignment::rewind() {
   for (const auto& [id, partition] : partitions_) move(*partition, Start::committed);
 }
 
-void Assignment::make_ready(const Pointer& partition, Status problem) {
+void Assignment::make_ready(const Pointer& partition, Failure problem) {
+  if (problem) partition->not_before = runtime_.now() + milliseconds(200);
   partition->problem = std::move(problem);
   partition->is_ready = true;
   if (!std::exchange(partition->is_queued, true)) ready_.push_back(partition);
 }
 
-Status Assignment::drain(BatchWriter& batch) {
+Failure Assignment::drain(BatchWriter& batch) {
   while (!ready_.empty() && !batch.is_full()) {
     const Pointer partition = ready_.front();
-    const bool has_problem = !partition->problem.ok();
+    follow_topic(*partition);
+    const bool has_problem = partition->problem.has_value();
     if (has_problem && !batch.is_empty()) break;
     ready_.pop_front();
-    if (partition->is_ready && !has_problem && !batch.take_from(partition->stream)) {
+    const std::size_t size = batch.size();
+    const bool has_more =
+        partition->is_ready && !has_problem && !batch.take_from(partition->stream);
+    if (batch.size() > size) partition->delivered_topic_id = partition->topic_id;
+    if (has_more) {
       ready_.push_back(partition);
       break;
     }
@@ -121,12 +135,13 @@ Status Assignment::drain(BatchWriter& batch) {
   return {};
 }
 
-std::vector<CommittedOffset> Assignment::positions(bool only_moved) const {
+std::vector<CommittedOffset> Assignment::positions(bool only_moved) {
   std::vector<CommittedOffset> offsets;
   for (const auto& [id, partition] : partitions_) {
+    follow_topic(*partition);
     const std::int64_t position = partition->stream.position();
     if (partition->start == Start::known && (!only_moved || position != partition->committed))
-      offsets.push_back({id, position, partition->stream.leader_epoch()});
+      offsets.push_back({id, position, partition->stream.leader_epoch(), {}, partition->topic_id});
   }
   return offsets;
 }
@@ -141,7 +156,7 @@ std::vector<const Assignment::Partition*> Assignment::unfinished_seeks() const {
 
 void Assignment::note_committed(const std::vector<CommittedOffset>& offsets) {
   for (const CommittedOffset& it : offsets)
-    if (Partition* partition = find(it.partition))
+    if (Partition* partition = find(it.partition); partition && partition->topic_id == it.topic_id)
       partition->restart = partition->committed = it.offset;
 }
 
@@ -151,11 +166,14 @@ asio::awaitable<void> Assignment::watch(Pointer partition) {
     const Start start = partition->start;
     if (partition->is_ready || (partition->is_paused && start == Start::known)) {
       co_await partition->changed.wait();
+    } else if (runtime_.now() < partition->not_before) {
+      co_await wait_until(partition->changed, runtime_.clock(), partition->not_before);
     } else if (start == Start::known) {
       const std::uint64_t moves = partition->moves;
       const Instant deadline = runtime_.clock().now() + std::chrono::hours(1);
       const Result<Fetched> fetched = co_await partition->stream.poll(deadline);
-      if (moves == partition->moves) take_poll(partition, fetched);
+      if (moves == partition->moves && !follow_topic(*partition) && !partition->is_paused)
+        take_poll(partition, fetched);
     } else if (start != Start::committed) {
       co_await look_up_end(partition);
     } else {
@@ -170,10 +188,20 @@ void Assignment::take_poll(const Pointer& partition, const Result<Fetched>& fetc
   const ErrorCode code = fetched.ok() ? fetched->error_code : ErrorCode::none;
   if (fetched.ok() && code == ErrorCode::none) return make_ready(partition);
   if (code == ErrorCode::offset_out_of_range) return reset_out_of_range(partition, *fetched);
-  if (fetched.ok() ? is_worth_retrying(code) : is_retriable(fetched.error())) return;
-  const std::string step = "Fetch of " + to_string(partition->stream.partition());
-  make_ready(partition, fetched.ok() ? failed(step, code)
-                                     : failed(NextStep::fix, step + ": " + fetched.error().text));
+  if (Failure problem = lasting_problem("Fetch", partition->stream.partition(),
+                                        fetched.ok() ? Result(code) : fetched.error()))
+    make_ready(partition, std::move(problem));
+}
+
+Failure Assignment::lasting_problem(const char* api, const TopicPartition& id,
+                                    const Result<ErrorCode>& result) const {
+  if (result.ok() ? is_worth_retrying(*result) : is_retriable(result.error())) return {};
+  const std::string step = api + (" of " + to_string(id));
+  if (result.ok()) return problem_of(Scope::partition, step, *result);
+  Problem problem{Scope::partition, Cause::invalid, step + ": " + result.error().text};
+  if (result.error().kind == ErrorKind::refused && runtime_.cluster().has_reached_cluster())
+    problem.code = runtime_.cluster().metadata().why_leaderless(id);
+  return is_subscribed_ && is_missing(problem.code) ? Failure() : problem;
 }
 
 void Assignment::reset_out_of_range(const Pointer& partition, const Fetched& fetched) {
@@ -185,8 +213,8 @@ void Assignment::reset_out_of_range(const Pointer& partition, const Fetched& fet
           ? "the log of " + name + " was truncated: " + to_string(*truncation)
           : "offset " + std::to_string(position) + " of " + name + " is out of range";
   if (settings_.offset_reset == OffsetReset::none || (truncation && settings_.is_exactly_once))
-    return make_ready(partition, failed(NextStep::fix, cause, fetched.error_code,
-                                        "seek, or reset the group's offset"));
+    return make_ready(partition, Problem{Scope::partition, Cause::invalid, cause,
+                                         "seek, or reset the group's offset", fetched.error_code});
   if (truncation.has_value() && truncation->end_offset.has_value()) {
     runtime_.cluster().warn("truncation", cause + "; continuing there");
     return move(*partition, Start::known, *truncation->end_offset);
@@ -195,96 +223,6 @@ void Assignment::reset_out_of_range(const Pointer& partition, const Fetched& fet
       settings_.is_exactly_once || settings_.offset_reset == OffsetReset::earliest;
   move(*partition, is_earliest ? Start::earliest : Start::latest);
   partition->out_of_range = position;
-}
-
-asio::awaitable<void> Assignment::look_up_end(Pointer partition) {
-  const std::uint64_t moves = partition->moves;
-  const TopicPartition id = partition->stream.partition();
-  const bool is_earliest = partition->start == Start::earliest;
-  const std::int64_t timestamp = is_earliest ? earliest_timestamp : latest_timestamp;
-  const std::function<bool()> is_outdated = [&] { return moves != partition->moves; };
-  const Result<std::int64_t> offset = co_await list_offset_within(
-      runtime_.cluster(), id, timestamp, settings_.fetcher.isolation_level, settings_.api_timeout,
-      is_outdated);
-  if (is_outdated()) co_return;
-  if (!offset && is_retriable(offset.error())) {
-    const Instant again = runtime_.clock().now() + settings_.membership.retry_backoff;
-    co_await runtime_.clock().sleep_until(again);
-    co_return;
-  }
-  if (!offset) co_return make_ready(partition, failed(offset.error()));
-  if (const std::optional<std::int64_t> lost = partition->out_of_range) {
-    const std::string cause = "offset " + std::to_string(*lost) + " of " + to_string(id);
-    if (settings_.is_exactly_once && *offset < *lost)
-      co_return make_ready(partition,
-                           failed(NextStep::fix, cause + " is beyond the end of the log",
-                                  ErrorCode::offset_out_of_range, "reset the group's offset"));
-    runtime_.cluster().warn("offset reset",
-                            cause + " is out of range; continuing at " + std::to_string(*offset));
-  } else if (is_earliest) {
-    partition->committed = *offset;  // a successor would start here too
-  }
-  partition->restart = *offset;
-  move(*partition, Start::known, *offset);
-}
-
-// One request serves all partitions that wait.
-asio::awaitable<void> Assignment::look_up_committed() {
-  const std::string group_id = settings_.membership.member.group_id;
-  const Instant begin = runtime_.clock().now();
-  for (bool fresh_lookup = false;;) {
-    std::vector<TopicPartition> ids;
-    std::vector<std::pair<Pointer, std::uint64_t>> waiting;
-    for (const auto& [id, partition] : partitions_) {
-      if (partition->start != Start::committed || partition->is_ready) continue;
-      ids.push_back(id);
-      waiting.emplace_back(partition, partition->moves);
-    }
-    if (ids.empty()) break;
-    Result<std::vector<FetchedOffset>> fetched = std::vector<FetchedOffset>(ids.size());
-    if (!group_id.empty()) fetched = co_await read_stable_offsets(group_, ids, fresh_lookup);
-    std::string problem;
-    fresh_lookup = !fetched;
-    for (std::size_t i = 0; i < ids.size(); ++i) {
-      const Pointer& partition = waiting[i].first;
-      if (waiting[i].second != partition->moves) continue;
-      const ErrorCode code = fetched.ok() ? (*fetched)[i].error_code : ErrorCode::none;
-      if (protocol::reaction_of(code) == protocol::Reaction::find_coordinator) fresh_lookup = true;
-      if (fetched.ok() ? is_worth_retrying(code) : is_retriable(fetched.error()))
-        problem =
-            fetched.ok() ? explained(code) + " for " + to_string(ids[i]) : fetched.error().text;
-      else if (!fetched)
-        make_ready(partition, failed(fetched.error()));
-      else
-        take_committed(partition, (*fetched)[i]);
-    }
-    if (problem.empty()) continue;
-    const Instant now = runtime_.clock().now();
-    if (now >= begin + warning_grace)
-      warn_of_retries(runtime_.cluster(), "OffsetFetch", "group " + group_id)(problem);
-    const Duration pause = std::clamp((now - begin) / 4, milliseconds(5), milliseconds(500));
-    co_await runtime_.clock().sleep_until(now + pause);
-  }
-  is_looking_up_committed_ = false;
-}
-
-void Assignment::take_committed(const Pointer& partition, const FetchedOffset& fetched) {
-  const std::string name = to_string(partition->stream.partition());
-  if (fetched.error_code != ErrorCode::none) {
-    make_ready(partition, failed("OffsetFetch of " + name, fetched.error_code));
-  } else if (fetched.offset >= 0) {
-    partition->restart = partition->committed = fetched.offset;
-    move(*partition, Start::known, fetched.offset, fetched.leader_epoch);
-  } else if (partition->restart.has_value()) {
-    move(*partition, Start::known, *partition->restart);
-  } else if (settings_.offset_reset == OffsetReset::none) {
-    make_ready(partition, failed(NextStep::fix,
-                                 name + " has no committed offset, and auto.offset.reset is none",
-                                 {}, "seek, or commit an offset for the group"));
-  } else {
-    move(*partition,
-         settings_.offset_reset == OffsetReset::earliest ? Start::earliest : Start::latest);
-  }
 }
 
 }  // namespace fencepost::client

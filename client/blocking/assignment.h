@@ -11,15 +11,10 @@
 
 #include "client/blocking/batch_writer.h"
 #include "client/blocking/runtime.h"
+#include "client/consumer/offset_lister.h"
 #include "client/network/event.h"
 
 namespace fencepost::client {
-
-// One OffsetFetch that waits for open transactions (KIP-447). Every partition gets an entry, in
-// order, which also carries an error of the whole group.
-Task<std::vector<FetchedOffset>> read_stable_offsets(GroupMember& group,
-                                                     std::vector<TopicPartition> partitions,
-                                                     bool fresh_lookup);
 
 // All calls need the runtime's lock, and none waits.
 class Assignment {
@@ -34,11 +29,14 @@ class Assignment {
     PartitionStream stream;
     Event changed;
     Start start = Start::committed;
+    Uuid topic_id;            // that the position belongs to; zero: not known yet
+    Uuid delivered_topic_id;  // of the last records that the application got
     std::uint64_t moves = 0;  // a lookup that began before the last move is outdated
     std::optional<std::int64_t> out_of_range;  // the position that is being reset
     std::optional<std::int64_t> restart;       // where rewind() goes without a committed offset
     std::int64_t committed = -1;               // a position that needs no commit
-    Status problem;                            // for the next drain()
+    Instant not_before{};                      // of the next attempt after a problem
+    Failure problem;                           // for the next drain()
     bool is_ready = false;                     // the application has to look at it
     bool is_queued = false;                    // in ready_, where a move leaves it
     bool is_sought = false;                    // the application has asked for this start
@@ -48,7 +46,8 @@ class Assignment {
 
   explicit Assignment(Runtime& runtime);
 
-  void add(const std::vector<TopicPartition>& partitions);
+  // A missing topic is no error for a subscription: the group takes its partitions away.
+  void add(const std::vector<TopicPartition>& partitions, bool is_subscribed);
   void remove(const std::vector<TopicPartition>& partitions);
   [[nodiscard]] std::vector<TopicPartition> partitions() const;
   [[nodiscard]] bool is_empty() const { return partitions_.empty(); }
@@ -58,16 +57,18 @@ class Assignment {
   // The offset and its epoch count only for Start::known.
   static void move(Partition& partition, Start start, std::int64_t offset = -1,
                    std::int32_t leader_epoch = -1);
+  // The same for the application, whose offset is for the topic that has the name now.
+  void seek(Partition& partition, Start start, std::int64_t offset);
   static void set_paused(Partition& partition, bool is_paused);
   // Sends every partition back to the offset that the coordinator has.
   void rewind();
 
   [[nodiscard]] bool has_news() const { return !ready_.empty(); }
   // Takes records of the partitions in turn. A problem is returned only with an empty batch.
-  Status drain(BatchWriter& batch);
+  Failure drain(BatchWriter& batch);
 
   // The known positions: all, or those that have moved since their last commit.
-  [[nodiscard]] std::vector<CommittedOffset> positions(bool only_moved) const;
+  [[nodiscard]] std::vector<CommittedOffset> positions(bool only_moved);
   // The partitions whose seek_to_beginning() or seek_to_end() has not found its offset.
   [[nodiscard]] std::vector<const Partition*> unfinished_seeks() const;
   void note_committed(const std::vector<CommittedOffset>& offsets);
@@ -81,14 +82,22 @@ class Assignment {
   void take_committed(const Pointer& partition, const FetchedOffset& fetched);
   void take_poll(const Pointer& partition, const Result<Fetched>& fetched);
   void reset_out_of_range(const Pointer& partition, const Fetched& fetched);
-  void make_ready(const Pointer& partition, Status problem = {});
+  void make_ready(const Pointer& partition, Failure problem = {});
+  // Starts over if the topic has been recreated, and returns whether it has.
+  bool follow_topic(Partition& partition);
+  // For a failed Fetch or ListOffsets; nothing if it is to be retried.
+  [[nodiscard]] Failure lasting_problem(const char* api, const TopicPartition& id,
+                                        const Result<protocol::ErrorCode>& result) const;
+  void take_end(const Pointer& partition, std::int64_t offset);
 
   Runtime& runtime_;
   const ReceiverSettings& settings_;
   Fetcher fetcher_;
+  OffsetLister lister_;
   GroupMember group_;  // never joins
   std::map<TopicPartition, Pointer> partitions_;
   std::deque<Pointer> ready_;
+  bool is_subscribed_ = false;
   bool is_looking_up_committed_ = false;
 };
 

@@ -21,6 +21,7 @@ class BatchWriter {
   // Takes records until the batch is full. Returns true if the stream ran out first.
   bool take_from(PartitionStream& stream);
   [[nodiscard]] bool is_full() const;
+  [[nodiscard]] std::size_t size() const { return batch_.size(); }
   [[nodiscard]] bool is_empty() const { return batch_.empty(); }
 
  private:

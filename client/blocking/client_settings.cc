@@ -1,21 +1,11 @@
 #include "client/blocking/client_settings.h"
 
-#include <openssl/rand.h>
-
 #include <algorithm>
 #include <cstdio>
-
-#include "client/blocking/statuses.h"
 
 namespace fencepost::client {
 
 namespace {
-
-Uuid unique_id() {
-  Uuid id;
-  CHECK(RAND_bytes(id.bytes.data(), static_cast<int>(id.bytes.size())) == 1);
-  return id;
-}
 
 SenderSettings read_sender(SettingReader& reader) {
   SenderSettings sender;
@@ -23,7 +13,6 @@ SenderSettings read_sender(SettingReader& reader) {
   if (producer.transactional_id == "")
     reader.fail(invalid_argument("transactional.id must not be empty"));
   PipelineOptions& pipeline = producer.pipeline;
-  pipeline.seed = load_big_endian<std::uint64_t>(unique_id().bytes.data());
   sender.record_bytes_max = std::min(producer.buffered_bytes_max, default_frame_bytes_max / 2);
   if (std::size_t bytes = 0; reader.read("max.request.size", bytes))
     sender.record_bytes_max = std::min(sender.record_bytes_max, bytes);
@@ -31,7 +20,8 @@ SenderSettings read_sender(SettingReader& reader) {
   sender.sticky_bytes = 16'384;
   if (reader.is_set("batch.size")) reader.read("batch.size", sender.sticky_bytes);
   reader.read("max.block.ms", sender.block_max);
-  sender.metadata_max_age = read_metadata_max_age(reader);
+  pipeline.batch_age_max = pipeline.delivery_timeout;
+  pipeline.request_bytes_max = std::min(pipeline.request_bytes_max, sender.record_bytes_max);
   return sender;
 }
 
@@ -74,21 +64,19 @@ ClientSettings resolve_settings(const ClientOptions& options, ClientRole role) {
     reader.fail(loaded.error());
   reader.require("bootstrap.servers");
   settings.bootstrap = read_bootstrap(reader);
-  settings.cluster.connection = read_connection(reader);
+  settings.cluster = read_cluster(reader);
   settings.transport = read_transport(reader);
   reader.check_unread_keys();
   if (role != ClientRole::consumer) settings.sender = read_sender(reader);
   if (role != ClientRole::producer)
     settings.receiver = read_receiver(reader, role == ClientRole::session);
-  // The group's generation does the fencing (KIP-447), so any unique id is safe.
-  std::optional<std::string>& id = settings.sender.producer.transactional_id;
-  if (role == ClientRole::session && !id.has_value()) {
-    if (settings.sender.producer.enables_two_phase_commit)
-      reader.fail(invalid_argument(
-          "transaction.two.phase.commit.enable needs a transactional.id, or nobody could end the "
-          "transaction of a session that has crashed"));
-  }
-  if (reader.error()) settings.status = failed(NextStep::fix, reader.error()->text);
+  const TransactionalProducerOptions& producer = settings.sender.producer;
+  if (role == ClientRole::session && !producer.transactional_id &&
+      producer.enables_two_phase_commit)
+    reader.fail(invalid_argument(
+        "transaction.two.phase.commit.enable needs a transactional.id, or nobody could end the "
+        "transaction of a session that has crashed"));
+  if (reader.error()) settings.failure = wrong_call(reader.error()->text);
   return settings;
 }
 

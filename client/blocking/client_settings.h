@@ -15,7 +15,6 @@ namespace fencepost::client {
 struct SenderSettings {
   TransactionalProducerOptions producer;
   Duration block_max{};
-  Duration metadata_max_age{};
   std::size_t record_bytes_max = 0;
   std::size_t sticky_bytes = 0;  // of records without a key, before the partition changes
 };
@@ -31,7 +30,7 @@ struct ReceiverSettings {
 };
 
 struct ClientSettings {
-  Status status;  // after an error, the rest is incomplete
+  Failure failure;  // after an error, the rest is incomplete
   std::vector<Address> bootstrap;
   ClusterClientOptions cluster;
   TcpTransport transport;

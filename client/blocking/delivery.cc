@@ -10,28 +10,30 @@ namespace fencepost::client {
 
 namespace {
 
-const BatchReceipt::Part* part_with(const BatchReceipt& receipt, std::int64_t index) {
-  for (const BatchReceipt::Part& part : receipt.parts)
-    if (index >= part.first_index && index < part.first_index + part.record_count) return &part;
-  return nullptr;
+using PlacedPart = std::pair<const std::int64_t, BatchReceipt::Part>;
+
+const PlacedPart* part_with(const BatchReceipt& receipt, std::int64_t index) {
+  auto part = receipt.parts.upper_bound(index);
+  if (part == receipt.parts.begin()) return nullptr;
+  --part;
+  return index < part->first + part->second.record_count ? &*part : nullptr;
 }
 
-Status status_of_record(const BatchReceipt& receipt, const BatchReceipt::Part& part,
-                        std::int64_t index) {
+Failure failure_of_record(const BatchReceipt& receipt, const BatchReceipt::Part& part,
+                          std::int64_t index) {
   if (part.failure == nullptr) return {};
-  const ProducerOutcome& failure = *part.failure;
-  const protocol::ErrorCode code = failure.error_code;
-  for (const RefusedRecord& it : failure.refused_records)
-    if (it.index == index && it.partition == receipt.partition)
-      return failed(NextStep::fix, failure.text + (it.reason.empty() ? "" : ": " + it.reason),
-                    code);
-  if (part.may_be_written && !receipt.is_transactional)
-    return failed(NextStep::verify, failure.text, code);
-  if (failure.verdict == Verdict::refused && failure.refused_records.empty())
-    return failed(NextStep::fix, failure.text, code);
-  const char* prefix = failure.refused_records.empty() ? "" : "another record was refused: ";
-  return failed(receipt.is_transactional ? NextStep::abort : NextStep::retry, prefix + failure.text,
-                code);
+  Problem problem =
+      problem_of(receipt.is_transactional ? Scope::transaction : Scope::record, *part.failure);
+  problem.may_have_happened = part.may_be_written && !receipt.is_transactional;
+  if (part.failure->refused_records.empty()) return problem;
+  for (const RefusedRecord& it : part.failure->refused_records) {
+    if (it.index != index || it.partition != receipt.partition) continue;
+    if (!it.reason.empty()) problem.detail += ": " + it.reason;
+    return problem;
+  }
+  problem.cause = Cause::aborted;
+  problem.detail = "another record was refused: " + problem.detail;
+  return problem;
 }
 
 }  // namespace
@@ -41,10 +43,14 @@ Status Delivery::wait(std::chrono::milliseconds timeout) const {
   Lock lock = monitor_->enter();
   const auto is_settled = [this] { return part_with(*receipt_, index_) != nullptr; };
   if (monitor_->wait(lock, bounded(timeout), is_settled))
-    return status_of_record(*receipt_, *part_with(*receipt_, index_), index_);
+    return status_of(failure_of_record(*receipt_, part_with(*receipt_, index_)->second, index_));
+  Problem problem{Scope::record, Cause::passing, "the record is not acknowledged yet",
+                  "call wait() again"};
   if (monitor_->is_closed())
-    return failed(NextStep::verify, "the producer was closed before the record was acknowledged");
-  return failed(NextStep::verify, "the record is not acknowledged yet", {}, "call wait() again");
+    problem = {Scope::client, Cause::closed,
+               "the producer was closed before the record was acknowledged"};
+  problem.may_have_happened = true;
+  return status_of(problem);
 }
 
 bool Delivery::is_done() const {
@@ -60,9 +66,9 @@ std::int32_t Delivery::partition() const {
 std::int64_t Delivery::offset() const {
   if (refusal_ != nullptr) return -1;
   const Lock lock = monitor_->enter();
-  const BatchReceipt::Part* part = part_with(*receipt_, index_);
-  if (part == nullptr || part->base_offset < 0) return -1;
-  return part->base_offset + index_ - part->first_index;
+  const PlacedPart* part = part_with(*receipt_, index_);
+  if (part == nullptr || part->second.base_offset < 0) return -1;
+  return part->second.base_offset + index_ - part->first;
 }
 
 }  // namespace fencepost::client

@@ -1,6 +1,6 @@
-// The I/O thread of a blocking client, with its clock, transport and cluster clients. Every handler
-// of executor() runs under the monitor's lock. Call stop() before destroying anything that a
-// coroutine uses: coroutines are then destroyed where they stand, without being resumed.
+// The host, settings and cluster clients of a blocking client, and its one way to wait. Call stop()
+// before destroying anything that a coroutine uses: coroutines are then destroyed where they stand,
+// without being resumed.
 #pragma once
 
 #include <memory>
@@ -19,18 +19,22 @@ class Runtime {
   // Ends the thread and closes the connections. It releases the lock meanwhile.
   void stop(Lock& lock);
   // The error of the settings, or that the client is closed.
-  [[nodiscard]] Status status() const;
+  [[nodiscard]] Failure failure() const;
+  [[nodiscard]] Instant now() const { return clock_.now(); }
+  [[nodiscard]] Lock enter() const { return monitor_->enter(); }
 
   // These need the lock.
   void spawn(asio::awaitable<void> task);
-  // Runs the task and returns its result; nothing after the timeout, while the task goes on.
-  template <class T>
-  std::optional<T> await(Lock& lock, asio::awaitable<T> task, Duration timeout) {
-    const auto result = std::make_shared<std::optional<T>>();
-    spawn(keep_result(std::move(task), result));
-    monitor_->wait(lock, timeout, [&result] { return result->has_value(); });
-    return std::move(*result);
-  }
+  // Releases the lock until the condition holds, and returns it. The wait also ends at the
+  // deadline, at the cutoff and when the client is closed.
+  bool wait(Lock& lock, Instant deadline, const std::function<bool()>& condition);
+  // Runs the task and returns its result; nothing if the wait ends first, while the task goes on.
+  std::optional<Failure> await(Lock& lock, asio::awaitable<Failure> task, Instant deadline);
+  // Limits the current wait and all later ones.
+  void set_cutoff(Instant cutoff);
+  // For a wait that began at `since` and ended in vain. It names the last failure, if there was
+  // one.
+  [[nodiscard]] Problem timed_out(const std::string& what, Instant since) const;
 
   [[nodiscard]] const ClientSettings& settings() const { return settings_; }
   [[nodiscard]] const std::shared_ptr<Monitor>& monitor() const { return monitor_; }
@@ -42,12 +46,7 @@ class Runtime {
   ClusterClient& group_cluster() { return group_cluster_; }
 
  private:
-  template <class T>
-  static asio::awaitable<void> keep_result(asio::awaitable<T> task,
-                                           std::shared_ptr<std::optional<T>> result) {
-    T value = co_await std::move(task);
-    result->emplace(std::move(value));
-  }
+  asio::awaitable<void> keep_metadata_fresh();
 
   ClientSettings settings_;
   std::shared_ptr<Host> host_;
@@ -56,6 +55,7 @@ class Runtime {
   asio::any_io_executor executor_ = host_->executor();
   ClusterClient cluster_;
   ClusterClient group_cluster_;
+  Instant cutoff_ = Instant::max();
 };
 
 }  // namespace fencepost::client

@@ -28,11 +28,26 @@ void borrow_record(protocol::NewRecord& to, const OutgoingRecord& from) {
   }
 }
 
-std::string cause_with_record(const ProducerOutcome& outcome) {
-  if (outcome.refused_records.empty()) return outcome.text;
-  const RefusedRecord& first = outcome.refused_records.front();
-  return outcome.text + "; the broker refused record " + std::to_string(first.index) +
-         " for that partition, counting from 0" + (first.reason.empty() ? "" : ": " + first.reason);
+// The first begin() needs a few round trips, even if send() must never block.
+constexpr Duration begin_time_min = std::chrono::seconds(2);
+
+Problem problem_of_sends(const ProducerOutcome& outcome, bool is_transactional) {
+  Problem problem = problem_of(is_transactional ? Scope::transaction : Scope::record, outcome);
+  if (!outcome.refused_records.empty()) {
+    const RefusedRecord& first = outcome.refused_records.front();
+    problem.detail += "; the broker refused record " + std::to_string(first.index) +
+                      " for that partition, counting from 0" +
+                      (first.reason.empty() ? "" : ": " + first.reason);
+  }
+  if (!is_transactional) {
+    problem.may_have_happened = !needs_repair(problem.cause);
+    problem.remedy = "the Delivery of each record says whether to send it again";
+  } else if (outcome.verdict == Verdict::fenced) {
+    problem.scope = Scope::client;
+  } else if (needs_repair(problem.cause)) {
+    problem.remedy = "abort the transaction, and correct this before trying again";
+  }
+  return problem;
 }
 
 }  // namespace
@@ -46,111 +61,65 @@ Sender::Sender(Runtime& runtime)
       router_(runtime),
       // A commit retries first its batches and then EndTxn, and each last attempt needs a lookup.
       step_time_max_(2 * settings_.producer.pipeline.delivery_timeout +
-                     4 * runtime.settings().cluster.connection.request_timeout) {
-  if (!runtime.status()) (void)finish(runtime.status());
+                     4 * runtime.settings().cluster.connection.request_timeout),
+      end_(runtime.failure()) {}
+
+void Sender::note_failure(const Problem& problem) {
+  if (problem.scope == Scope::client && !end_) end_ = problem;
+  if (!*failure_) *failure_ = problem;
 }
 
-Status Sender::finish(Status reason) {
-  if (phase_ == Phase::stuck) return end_;
-  phase_ = Phase::finished;
-  return end_ = std::move(reason);
+void Sender::take_pipeline_failure() {
+  if (is_transactional_ && !is_open_) return;
+  if (const auto outcome = is_transactional_ ? pipeline_.failure() : pipeline_.take_failure())
+    note_failure(problem_of_sends(*outcome, is_transactional_));
 }
 
-void Sender::note_failure(const Status& failure) {
-  if (failure_.ok()) failure_ = failure;
+Failure Sender::take_turn(Lock& lock, Instant deadline) {
+  if (!runtime_.wait(lock, deadline, [this] { return !is_step_awaited_; }))
+    return runtime_.timed_out("another thread is still in begin(), commit() or abort()", deadline);
+  return end_ ? end_ : runtime_.failure();
 }
 
-Status Sender::take_turn(Lock& lock) {
-  Monitor& monitor = *runtime_.monitor();
-  if (is_in_step_ && !monitor.wait(lock, step_time_max_, [this] { return !is_in_step_; }))
-    return failed(NextStep::retry, "the producer is busy with the calls of other threads");
-  if (!end_.ok()) return end_;
-  return monitor.is_closed() ? closed_already() : Status();
-}
-
-Status Sender::take_turn_in_transaction(Lock& lock, const char* call) {
-  if (Status turn = take_turn(lock); !turn) return turn;
-  if (producer_.is_in_transaction()) return failure_;
-  return failed(NextStep::fix, std::string(call) + " was called outside of a transaction", {},
-                is_transactional_ ? "call begin() first" : "set transactional.id, or call flush()");
-}
-
-ProducerOutcome Sender::run_step(Lock& lock, asio::awaitable<ProducerOutcome> step) {
-  is_in_step_ = true;
-  std::optional<ProducerOutcome> outcome = runtime_.await(lock, std::move(step), step_time_max_);
-  is_in_step_ = false;
-  runtime_.monitor()->notify();
-  if (outcome.has_value()) return std::move(*outcome);
-  // The step may still run, so no other may start.
-  const std::string cause = "the producer's last requests did not finish in time";
-  end_ = failed(NextStep::verify, cause, {}, "they may have taken effect; close the producer");
-  phase_ = Phase::stuck;
-  return {Verdict::unknown_outcome, {}, cause};
-}
-
-Status Sender::judge(const ProducerOutcome& outcome, bool is_commit) {
-  if (outcome.ok()) return {};
-  const std::string cause = cause_with_record(outcome);
-  const protocol::ErrorCode code = outcome.error_code;
-  const bool is_refused = outcome.verdict == Verdict::refused;
-  if (!is_transactional_) {
-    note_failure(failed(is_refused ? NextStep::fix : NextStep::verify, cause, code,
-                        "the Delivery of each record says whether to send it again"));
-  } else if (outcome.verdict == Verdict::unknown_outcome && is_commit) {
-    return finish(failed(NextStep::verify, cause, code,
-                         "the transaction may have committed; call begin() on a new producer with "
-                         "this transactional.id, and then read the topic"));
-  } else if (outcome.verdict == Verdict::fenced || !producer_.is_in_transaction()) {
-    return finish(failed(NextStep::close, cause, code));
-  } else {
-    note_failure(is_refused ? failed(NextStep::fix, cause, code,
-                                     "abort the transaction, and correct this before trying again")
-                            : failed(NextStep::abort, cause, code));
-  }
-  return failure_;
+Failure Sender::need_transaction(const char* call) {
+  take_pipeline_failure();
+  if (is_open_) return end_ ? end_ : *failure_;
+  return wrong_call(
+      std::string(call) + " was called outside of a transaction",
+      is_transactional_ ? "call begin() first" : "set transactional.id, or call flush()");
 }
 
 void Sender::send(Lock& lock, const OutgoingRecord& record, Delivery* delivery) {
-  Status status = try_send(lock, record, delivery);
-  if (status.ok()) return;
-  if (status.next == NextStep::retry && producer_.is_in_transaction())
-    status = failed(NextStep::abort, status.text.substr(0, status.text.rfind(';')));
-  note_failure(status);
-  if (delivery != nullptr) delivery->refusal_ = std::make_shared<const Status>(std::move(status));
+  Failure failure = try_send(lock, record, delivery);
+  if (!failure) return;
+  if (is_open_ && !is_step_awaited_) failure->scope = std::max(failure->scope, Scope::transaction);
+  take_pipeline_failure();
+  note_failure(*failure);
+  if (delivery != nullptr) delivery->refusal_ = std::make_shared<const Status>(status_of(failure));
 }
 
-// Each wait releases the lock, so everything is checked again after it.
-Status Sender::try_send(Lock& lock, const OutgoingRecord& record, Delivery* delivery) {
-  TopicRouter::Topic* topic = nullptr;
-  for (bool has_recovered = false;;) {
-    Status status = is_transactional_ ? take_turn_in_transaction(lock, "send()") : take_turn(lock);
-    if (!status) return status;
-    topic = router_.find(record);
-    if (pipeline_.failure().has_value() && is_transactional_)
-      status = judge(*pipeline_.failure());
-    else if (pipeline_.failure().has_value() && std::exchange(has_recovered, true))
-      status = failed(NextStep::retry, "the producer has no new producer id yet after a failure");
-    else if (pipeline_.failure().has_value())
-      (void)judge(run_step(lock, producer_.flush()));  // kept for the caller's own flush()
-    else if (topic == nullptr)
-      status = router_.look_up(lock, record);
-    else if (pipeline_.buffered_bytes() >= settings_.producer.buffered_bytes_max)
-      status = wait_for_room(lock);
-    else
-      break;
-    if (!status) return status;
-  }
+bool Sender::has_room(std::size_t bytes) const {
+  return pipeline_.buffered_bytes() + bytes <= settings_.producer.buffered_bytes_max;
+}
+
+Failure Sender::try_send(Lock& lock, const OutgoingRecord& record, Delivery* delivery) {
+  if (end_) return end_;
   if (record.timestamp.value_or(0) < 0)
-    return failed(NextStep::fix, "a record's timestamp is " + std::to_string(*record.timestamp) +
-                                     ", but must not be negative");
+    return wrong_call("a record's timestamp is " + std::to_string(*record.timestamp) +
+                      ", but must not be negative");
   borrow_record(borrowed_, record);
   const std::size_t bytes = size_of(borrowed_);
   if (bytes > settings_.record_bytes_max)
-    return failed(NextStep::fix, "a record of " + std::to_string(bytes) +
-                                     " bytes is above the limit of " +
-                                     std::to_string(settings_.record_bytes_max) +
-                                     " that max.request.size and buffer.memory set");
-  const TopicPartition& partition = router_.choose(*topic, record, bytes);
+    return wrong_call("a record of " + std::to_string(bytes) + " bytes is above the limit of " +
+                      std::to_string(settings_.record_bytes_max) +
+                      " that max.request.size and buffer.memory set");
+  const bool is_sound =
+      !is_transactional_ || (is_open_ && !is_step_awaited_ && !*failure_ && !pipeline_.failure());
+  if (!is_sound || runtime_.monitor()->is_closed() || !has_room(bytes) || !router_.knows(record)) {
+    if (Failure failure = wait_to_send(lock, record, bytes)) return failure;
+    borrow_record(borrowed_, record);  // another thread may have used it meanwhile
+  }
+  const TopicPartition& partition = router_.choose(record, bytes);
   ProduceBatch& batch = *pipeline_.enqueue(partition, borrowed_);
   if (delivery == nullptr) return {};
   if (batch.receipt == nullptr)
@@ -161,96 +130,168 @@ Status Sender::try_send(Lock& lock, const OutgoingRecord& record, Delivery* deli
   return {};
 }
 
-Status Sender::wait_for_room(Lock& lock) {
-  pipeline_.end_linger();
-  const auto has_room = [this] {
-    return pipeline_.buffered_bytes() < settings_.producer.buffered_bytes_max ||
-           pipeline_.failure().has_value();
-  };
-  if (runtime_.monitor()->wait(lock, settings_.block_max, has_room)) return {};
-  return failed(NextStep::retry, "buffer.memory stayed full for max.block.ms");
-}
-
-Status Sender::flush(Lock& lock) {
-  if (Status turn = take_turn(lock); !turn) return turn;
-  (void)judge(run_step(lock, producer_.flush()));
-  if (!end_.ok()) return end_;
-  return producer_.is_in_transaction() ? failure_ : std::exchange(failure_, {});
-}
-
-Status Sender::init(Lock& lock, std::function<bool()> should_stop) {
-  if (phase_ == Phase::stuck) return failed(NextStep::fix, end_.text, {}, "restart the client");
-  const Instant deadline = runtime_.clock().now() + settings_.block_max;
-  const ProducerOutcome outcome =
-      run_step(lock, producer_.init([this, deadline, stops = std::move(should_stop)] {
-        return runtime_.clock().now() >= deadline || (stops && stops());
-      }));
-  if (phase_ == Phase::stuck) return end_;
-  end_ = {};
-  phase_ = outcome.ok() ? Phase::working : Phase::uninitialized;
-  if (outcome.ok()) return {};
-  return failed(outcome.verdict == Verdict::refused ? NextStep::fix : NextStep::retry, outcome.text,
-                outcome.error_code);
-}
-
-Status Sender::begin(Lock& lock) {
-  if (Status turn = take_turn(lock); !turn) return turn;
-  if (!is_transactional_)
-    return failed(NextStep::fix, "begin() needs the setting transactional.id");
-  if (producer_.is_in_transaction())
-    return failed(NextStep::fix, "a transaction is open already", {}, "commit or abort it first");
-  // A send() between two transactions has lost its record.
-  if (!failure_.ok()) return std::exchange(failure_, {});
-  if (phase_ == Phase::uninitialized)
-    if (Status initialized = init(lock, nullptr); !initialized) return initialized;
-  return judge(run_step(lock, producer_.begin()));
-}
-
-Status Sender::commit_offsets(Lock& lock, GroupMetadata group,
-                              std::vector<CommittedOffset> offsets) {
-  if (Status turn = take_turn_in_transaction(lock, "commit_offsets()"); !turn) return turn;
-  return judge(run_step(lock, producer_.commit_offsets(std::move(group), std::move(offsets))));
-}
-
-Status Sender::commit(Lock& lock) {
-  if (Status turn = take_turn_in_transaction(lock, "commit()"); !turn) return turn;
-  return judge(run_step(lock, producer_.commit()), true);
-}
-
-Status Sender::abort(Lock& lock) {
-  return end_transaction(lock, false);
-}
-
-Status Sender::abort_or_defer(Lock& lock) {
-  return end_transaction(lock, true);
-}
-
-Status Sender::end_transaction(Lock& lock, bool may_defer) {
-  Status status = take_turn(lock);
-  if (status.ok() && producer_.is_in_transaction())
-    status = judge(run_step(lock, may_defer ? producer_.abort_or_defer() : producer_.abort()));
-  if (is_transactional_ && status.next != NextStep::retry) failure_ = {};
-  return status;
-}
-
-Status Sender::close(Lock& lock, Duration timeout) {
-  const Instant deadline = runtime_.clock().now() + timeout;
-  Status status;
-  if (!runtime_.monitor()->wait(lock, timeout, [this] { return !is_in_step_; })) {
-    status = failed(NextStep::verify, "close() has cut short the call of another thread");
-  } else if (end_.ok() && !runtime_.monitor()->is_closed()) {
-    step_time_max_ = deadline - runtime_.clock().now();
-    if (producer_.is_in_transaction())
-      status = abort(lock);
-    else
-      status = pipeline_.buffered_bytes() > 0 || pipeline_.failure() ? flush(lock) : failure_;
-  } else if (!is_transactional_ && !runtime_.monitor()->is_closed()) {
-    status = failure_;
+// Each wait releases the lock, so everything is checked again after it.
+Failure Sender::wait_to_send(Lock& lock, const OutgoingRecord& record, std::size_t bytes) {
+  const Instant begin = runtime_.now();
+  const Instant deadline = begin + settings_.block_max;
+  while (true) {
+    Failure failure = take_turn(lock, deadline);
+    if (!failure && is_transactional_) failure = need_transaction("send()");
+    if (failure) return failure;
+    if (!router_.knows(record)) {
+      if (Failure unknown = router_.look_up(lock, record, deadline)) return unknown;
+      continue;
+    }
+    if (has_room(bytes)) return {};
+    pipeline_.end_linger();
+    if (!runtime_.wait(lock, deadline, [&] { return has_room(bytes); }))
+      return runtime_.timed_out("buffer.memory stayed full for max.block.ms", begin);
   }
+}
+
+Failure Sender::flush(Lock& lock) {
+  if (end_ || runtime_.failure()) return end_ ? end_ : runtime_.failure();
+  const Instant begin = runtime_.now();
+  const std::shared_ptr<Failure> failure = failure_;
+  const std::uint64_t mark = pipeline_.mark();
+  pipeline_.end_linger();
+  if (!runtime_.wait(lock, begin + step_time_max_, [&] { return pipeline_.is_settled(mark); })) {
+    Problem problem = runtime_.timed_out("not all records were acknowledged in time", begin);
+    problem.may_have_happened = true;
+    return problem;
+  }
+  take_pipeline_failure();
+  if (!is_open_ && *failure && failure == failure_) failure_ = std::make_shared<Failure>();
+  return end_ ? end_ : *failure;
+}
+
+asio::awaitable<Failure> Sender::track(asio::awaitable<Failure> step) {
+  Failure failure = co_await std::move(step);
+  is_step_running_ = false;
+  co_return failure;
+}
+
+std::optional<Failure> Sender::run_step(Lock& lock, asio::awaitable<Failure> step,
+                                        Instant deadline) {
+  std::optional<Failure> result;
+  is_step_awaited_ = true;
+  if (runtime_.wait(lock, deadline, [this] { return !is_step_running_; })) {
+    is_step_running_ = true;
+    result = runtime_.await(lock, track(std::move(step)), deadline);
+  }
+  is_step_awaited_ = false;
+  runtime_.monitor()->notify();
+  return result;
+}
+
+asio::awaitable<Failure> Sender::open_transaction(Instant deadline) {
+  ProducerOutcome outcome;
+  if (std::exchange(needs_init_, false)) {
+    const std::function<bool()> is_late = [this, deadline] { return runtime_.now() >= deadline; };
+    outcome = co_await producer_.init(is_late);
+    if (!outcome.ok()) needs_init_ = true;
+  }
+  if (outcome.ok() && !producer_.is_in_transaction()) outcome = co_await producer_.begin();
+  if (outcome.verdict == Verdict::fenced && !needs_init_) end_ = problem_of(Scope::client, outcome);
+  co_return end_ || outcome.ok() ? end_ : problem_of(Scope::call, outcome);
+}
+
+Failure Sender::prepare(Lock& lock, Instant begin) {
+  const Instant deadline = begin + std::max(settings_.block_max, begin_time_min);
+  if (std::optional<Failure> result = run_step(lock, open_transaction(deadline), deadline))
+    return *result;
+  return runtime_.timed_out("InitProducerId did not succeed within max.block.ms", begin);
+}
+
+Failure Sender::init(Lock& lock) {
+  // An InitProducerId that has outlasted the last call is as good as a new one.
+  if (std::exchange(end_, std::nullopt) || is_open_) needs_init_ = true;
+  is_open_ = false;
+  failure_->reset();
+  return prepare(lock, runtime_.now());
+}
+
+Failure Sender::begin(Lock& lock) {
+  const Instant begin = runtime_.now();
+  if (Failure failure = take_turn(lock, begin + settings_.block_max)) return failure;
+  if (!is_transactional_) return wrong_call("begin() needs the setting transactional.id");
+  if (is_open_) return wrong_call("a transaction is open already", "commit or abort it first");
+  // A send() between two transactions has lost its record.
+  if (*failure_) return *std::exchange(failure_, std::make_shared<Failure>());
+  Failure failure = prepare(lock, begin);
+  is_open_ = !failure;
+  if (is_open_ && *failure_) (*failure_)->scope = Scope::transaction;
+  return failure;
+}
+
+asio::awaitable<Failure> Sender::judge(asio::awaitable<ProducerOutcome> step) {
+  const ProducerOutcome outcome = co_await std::move(step);
+  if (outcome.ok()) co_return Failure();
+  Problem problem = producer_.is_in_transaction() ? problem_of_sends(outcome, true)
+                                                  : problem_of(Scope::client, outcome);
+  problem.may_have_happened = outcome.verdict == Verdict::unknown_outcome;
+  co_return problem;
+}
+
+Failure Sender::run_in_transaction(Lock& lock, asio::awaitable<ProducerOutcome> step,
+                                   bool is_commit) {
+  const Instant begin = runtime_.now();
+  const std::optional<Failure> result =
+      run_step(lock, judge(std::move(step)), begin + step_time_max_);
+  is_open_ = result && producer_.is_in_transaction();
+  if (result && !*result) return {};
+  Problem problem =
+      result ? **result
+             : runtime_.timed_out("the transaction's last requests did not finish in time", begin);
+  if (!result) problem.scope = Scope::client;
+  problem.may_have_happened = is_commit && (!result || problem.may_have_happened);
+  if (problem.may_have_happened)
+    problem.remedy =
+        "the transaction may have committed; call begin() on a new producer with "
+        "this transactional.id, and then read the topic";
+  note_failure(problem);
+  return problem;
+}
+
+Failure Sender::commit_offsets(Lock& lock, GroupMetadata group,
+                               std::vector<CommittedOffset> offsets) {
+  return run_in_transaction(lock, producer_.commit_offsets(std::move(group), std::move(offsets)),
+                            false);
+}
+
+Failure Sender::commit(Lock& lock) {
+  if (Failure failure = take_turn(lock, runtime_.now() + step_time_max_)) return failure;
+  if (Failure failure = need_transaction("commit()")) return failure;
+  return run_in_transaction(lock, producer_.commit(), true);
+}
+
+Failure Sender::abort(Lock& lock, bool may_defer) {
+  Failure failure = take_turn(lock, runtime_.now() + step_time_max_);
+  if (failure || !is_transactional_) return failure;
+  // For another thread that is in flush().
+  note_failure({Scope::transaction, Cause::aborted, "the transaction was aborted"});
+  if (is_open_)
+    failure =
+        run_in_transaction(lock, may_defer ? producer_.abort_or_defer() : producer_.abort(), false);
+  failure_ = std::make_shared<Failure>();
+  return failure;
+}
+
+Failure Sender::close(Lock& lock, Duration timeout) {
+  const Instant deadline = runtime_.now() + timeout;
+  runtime_.set_cutoff(deadline);
+  Failure failure;
+  if (!runtime_.wait(lock, deadline, [this] { return !is_step_awaited_; }))
+    failure = Problem{.detail = "close() has cut short the call of another thread",
+                      .may_have_happened = true};
+  else if (!runtime_.monitor()->is_closed() && !end_)
+    failure = is_open_ ? abort(lock) : flush(lock);
+  else if (!runtime_.monitor()->is_closed() && !is_transactional_)
+    failure = *failure_;
   runtime_.stop(lock);
-  return after_closing(std::move(status), is_transactional_
-                                              ? "the transaction will not commit"
-                                              : "at least one record was not written");
+  return after_closing(std::move(failure), is_transactional_
+                                               ? "the transaction will not commit"
+                                               : "at least one record was not written");
 }
 
 }  // namespace fencepost::client

@@ -17,33 +17,35 @@ class Sender {
 
   // `delivery` may be null.
   void send(Lock& lock, const OutgoingRecord& record, Delivery* delivery);
-  Status flush(Lock& lock);
-  // Takes a new epoch, which settles the last transaction and revives a fenced producer.
-  Status init(Lock& lock, std::function<bool()> should_stop);
-  Status begin(Lock& lock);
-  Status commit_offsets(Lock& lock, GroupMetadata group, std::vector<CommittedOffset> offsets);
-  Status commit(Lock& lock);
-  Status abort(Lock& lock);
-  // As TransactionalProducer::abort_or_defer(). An error asks for init().
-  Status abort_or_defer(Lock& lock);
-  Status close(Lock& lock, Duration timeout);
+  Failure flush(Lock& lock);
+  // Takes a new epoch, which settles the last transaction and revives a finished producer.
+  Failure init(Lock& lock);
+  Failure begin(Lock& lock);
+  Failure commit_offsets(Lock& lock, GroupMetadata group, std::vector<CommittedOffset> offsets);
+  Failure commit(Lock& lock);
+  // `may_defer` is as TransactionalProducer::abort_or_defer(). A failure then asks for init().
+  Failure abort(Lock& lock, bool may_defer = false);
+  Failure close(Lock& lock, Duration timeout);
   // Keeps the first failure for commit() or flush().
-  void note_failure(const Status& failure);
+  void note_failure(const Problem& problem);
 
   Runtime& runtime() { return runtime_; }
 
  private:
-  enum class Phase { uninitialized, working, finished, stuck };
-
-  Status try_send(Lock& lock, const OutgoingRecord& record, Delivery* delivery);
-  Status wait_for_room(Lock& lock);
+  Failure try_send(Lock& lock, const OutgoingRecord& record, Delivery* delivery);
+  [[nodiscard]] bool has_room(std::size_t bytes) const;
+  Failure wait_to_send(Lock& lock, const OutgoingRecord& record, std::size_t bytes);
+  void take_pipeline_failure();
   // Waits for the step of another thread. Fails if the producer can do nothing more.
-  Status take_turn(Lock& lock);
-  Status take_turn_in_transaction(Lock& lock, const char* call);
-  ProducerOutcome run_step(Lock& lock, asio::awaitable<ProducerOutcome> step);
-  Status judge(const ProducerOutcome& outcome, bool is_commit = false);
-  Status end_transaction(Lock& lock, bool may_defer);
-  Status finish(Status reason);
+  Failure take_turn(Lock& lock, Instant deadline);
+  Failure need_transaction(const char* call);
+  // Steps run one at a time. One that outlasts its caller goes on, and the next waits for it.
+  std::optional<Failure> run_step(Lock& lock, asio::awaitable<Failure> step, Instant deadline);
+  asio::awaitable<Failure> track(asio::awaitable<Failure> step);
+  Failure prepare(Lock& lock, Instant begin);
+  asio::awaitable<Failure> open_transaction(Instant deadline);
+  Failure run_in_transaction(Lock& lock, asio::awaitable<ProducerOutcome> step, bool is_commit);
+  asio::awaitable<Failure> judge(asio::awaitable<ProducerOutcome> step);
 
   Runtime& runtime_;
   const SenderSettings& settings_;
@@ -52,11 +54,14 @@ class Sender {
   ProducePipeline& pipeline_;
   TopicRouter router_;
   protocol::NewRecord borrowed_;  // reused, so that its headers keep their memory
-  Phase phase_ = Phase::uninitialized;
-  bool is_in_step_ = false;
-  Duration step_time_max_;
-  Status failure_;  // of the open transaction, or else since the last flush()
-  Status end_;      // why the phase is finished or stuck
+  const Duration step_time_max_;
+  bool needs_init_ = true;
+  bool is_open_ = false;  // as the application knows; the producer may have begun the next already
+  bool is_step_running_ = false;
+  bool is_step_awaited_ = false;
+  // Of the open transaction, or else since the last flush(). Overlapping flushes all report it.
+  std::shared_ptr<Failure> failure_ = std::make_shared<Failure>();
+  Failure end_;  // why the producer is finished
 };
 
 }  // namespace fencepost::client

@@ -1,6 +1,5 @@
 #include "client/blocking/statuses.h"
 
-#include "client/routing/explained.h"
 #include "protocol/base/terminal_text.h"
 
 namespace fencepost::client {
@@ -27,33 +26,29 @@ const char* usual_advice(NextStep next) {
   return "";
 }
 
+NextStep next_step_of(const Problem& problem) {
+  if (problem.may_have_happened) return NextStep::verify;
+  if (problem.scope == Scope::client) return NextStep::close;
+  if (needs_repair(problem.cause)) return NextStep::fix;
+  if (problem.scope == Scope::transaction) return NextStep::abort;
+  return problem.cause == Cause::rebalanced ? NextStep::poll : NextStep::retry;
+}
+
 }  // namespace
 
-Status failed(NextStep next, const std::string& cause, protocol::ErrorCode code,
-              const char* advice) {
-  return {next, code, escape_controls(cause) + "; " + (advice ? advice : usual_advice(next))};
+Status status_of(const Failure& failure) {
+  if (!failure) return {};
+  const NextStep next = next_step_of(*failure);
+  return {next, failure->code,
+          escape_controls(failure->detail) + "; " +
+              (failure->remedy ? failure->remedy : usual_advice(next))};
 }
 
-Status failed(const Error& error) {
-  return failed(is_retriable(error) ? NextStep::retry : NextStep::fix, error.text);
-}
-
-Status failed(const std::string& step, protocol::ErrorCode code) {
-  Status status = failed(error_of(step, code));
-  status.error_code = code;
-  return status;
-}
-
-Status after_closing(Status status, const char* advice) {
-  const NextStep next = status.next;
-  if (next != NextStep::retry && next != NextStep::abort && next != NextStep::poll) return status;
-  return {NextStep::close, status.error_code,
-          status.text.substr(0, status.text.rfind(';')) + "; " + advice};
-}
-
-Status closed_already() {
-  return failed(NextStep::close, "the client is closed", protocol::ErrorCode::none,
-                "create a new one");
+Failure after_closing(Failure failure, const char* remedy) {
+  if (!failure || failure->may_have_happened || needs_repair(failure->cause)) return failure;
+  failure->scope = Scope::client;
+  failure->remedy = remedy;
+  return failure;
 }
 
 }  // namespace fencepost::client

@@ -1,22 +1,13 @@
-// Builds the Status of a failed call, whose text always ends with the next step.
+// The edge of the blocking interface: a Problem becomes a next step, and a text that ends with it.
 #pragma once
 
-#include <string>
-
+#include "client/routing/problem.h"
 #include "client/status.h"
-#include "protocol/base/result.h"
 
 namespace fencepost::client {
 
-// Adds the usual advice for that step to the cause, unless `advice` replaces it.
-Status failed(NextStep next, const std::string& cause,
-              protocol::ErrorCode code = protocol::ErrorCode::none, const char* advice = nullptr);
-// Retry if the error may pass, or else fix.
-Status failed(const Error& error);
-// The same for a broker's final answer to `step`.
-Status failed(const std::string& step, protocol::ErrorCode code);
-Status closed_already();
-// For the result of close(): a step that needs an open client becomes close, with this advice.
-Status after_closing(Status status, const char* advice);
+Status status_of(const Failure& failure);
+// For the result of close(): a problem that only an open client could overcome gets this remedy.
+Failure after_closing(Failure failure, const char* remedy);
 
 }  // namespace fencepost::client

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "client/blocking/statuses.h"
 #include "client/producer/partitioner.h"
 
 namespace fencepost::client {
@@ -12,81 +11,87 @@ namespace {
 // Every broker has heard of a new topic by then.
 constexpr Duration new_topic_delay_max = std::chrono::seconds(5);
 
-// A partition without a leader does not keep records from the others.
-protocol::ErrorCode topic_error_of(const protocol::MetadataResponse& response) {
-  if (response.topics.empty()) return protocol::ErrorCode::leader_not_available;
-  const auto& topic = response.topics.front();
-  if (!topic.partitions.empty()) return protocol::ErrorCode::none;
-  return topic.error_code == protocol::ErrorCode::none ? protocol::ErrorCode::leader_not_available
-                                                       : topic.error_code;
-}
+// A loop of sends to a missing topic gets a few lookups at once, and then one in this time.
+constexpr Duration lookup_cost = milliseconds(250);
+constexpr int lookups_at_once_max = 3;
 
 }  // namespace
 
 TopicRouter::TopicRouter(Runtime& runtime)
-    : runtime_(runtime), random_(runtime.settings().sender.producer.pipeline.seed, "partition") {}
+    : runtime_(runtime),
+      metadata_(runtime.cluster().metadata()),
+      random_(runtime.cluster().seed(), "partition") {}
 
-TopicRouter::Topic* TopicRouter::find(const OutgoingRecord& record) {
-  if (last_ == nullptr || last_->chosen.topic != record.topic) {
-    const auto found = topics_.find(record.topic);
-    if (found == topics_.end()) return nullptr;
+bool TopicRouter::knows(const OutgoingRecord& record) {
+  if (last_ == nullptr || last_->chosen.topic != record.topic || changes_ != metadata_.changes()) {
+    auto found = topics_.find(record.topic);
+    if (found == topics_.end())
+      found = topics_.emplace(record.topic, Topic{{std::string(record.topic)}}).first;
     last_ = &found->second;
+    partition_count_ = metadata_.partition_count(record.topic);
+    changes_ = metadata_.changes();
   }
   const std::int32_t partition = record.partition.value_or(0);
-  return partition >= 0 && partition < last_->partition_count ? last_ : nullptr;
+  return partition >= 0 && partition < partition_count_;
 }
 
-Status TopicRouter::look_up(Lock& lock, const OutgoingRecord& record) {
-  const std::string name(record.topic);
-  Topic& topic = topics_[name];
-  topic.chosen.topic = name;
-  const Duration block_max = runtime_.settings().sender.block_max;
-  const auto response = runtime_.await(lock, refresh(&topic), block_max);
-  if (!response.has_value())
-    return failed(NextStep::retry, "no metadata of topic " + name + " came within max.block.ms");
-  if (!*response) return failed(response->error());
-  if (const auto code = topic_error_of(**response); code != protocol::ErrorCode::none)
-    return failed("Metadata of " + name, code);
-  if (find(record) != nullptr) return {};
-  return failed(NextStep::fix, "topic " + name + " has " + std::to_string(topic.partition_count) +
-                                   " partitions, so there is no partition " +
-                                   std::to_string(record.partition.value_or(0)));
-}
-
-Task<protocol::MetadataResponse> TopicRouter::refresh(Topic* topic) {
-  ClusterClient& cluster = runtime_.cluster();
-  RetryPolicy policy;
-  policy.time_max = runtime_.settings().sender.block_max;
-  policy.missing_max = topic->was_missing ? Duration() : new_topic_delay_max;
-  policy.repeat_unknown_outcome = true;
-  policy.on_lasting_failure = warn_of_retries(cluster, "Metadata", topic->chosen.topic);
-  const Attempt<protocol::MetadataResponse> attempt = [&cluster, topic](bool) {
-    return cluster.refresh_metadata(std::vector<std::string>(1, topic->chosen.topic));
-  };
-  Result<protocol::MetadataResponse> response =
-      co_await run_with_retries(cluster.clock(), policy, random_.next(), attempt, &topic_error_of);
-  if (!response) co_return response;
-  topic->was_missing = is_missing(topic_error_of(*response));
-  if (topic_error_of(*response) != protocol::ErrorCode::none) co_return response;
-  if (topic->partition_count == 0) runtime_.spawn(keep_fresh(topic));
-  topic->partition_count =
-      std::max(cluster.partition_count(topic->chosen.topic),
-               static_cast<std::int32_t>(response->topics[0].partitions.size()));
-  co_return response;
-}
-
-asio::awaitable<void> TopicRouter::keep_fresh(Topic* topic) {
-  while (true) {
-    const Instant next = runtime_.clock().now() + runtime_.settings().sender.metadata_max_age;
-    co_await runtime_.clock().sleep_until(next);
-    (void)co_await refresh(topic);  // after a failure, the last partition count stays
+Failure TopicRouter::look_up(Lock& lock, const OutgoingRecord& record, Instant deadline) {
+  if (knows(record)) return {};
+  const std::string& name = last_->chosen.topic;
+  Lookups& lookups = last_->lookups;
+  const Instant begin = runtime_.now();
+  lookups.wanted_until = std::max(deadline, begin + new_topic_delay_max);
+  if (!lookups.is_running && lookups.paid_until < begin + lookups_at_once_max * lookup_cost) {
+    lookups.is_running = true;
+    lookups.paid_until = std::max(lookups.paid_until, begin) + lookup_cost;
+    runtime_.spawn(run_lookup(last_));
   }
+  const auto has_ended = [&lookups, before = lookups.ended] { return lookups.ended != before; };
+  const bool is_in_time = !lookups.is_running || runtime_.wait(lock, deadline, has_ended);
+  if (knows(record)) return {};
+  const bool is_absent = lookups.failure && lookups.failure->cause == Cause::missing;
+  if (!is_in_time && !is_absent)
+    return runtime_.timed_out("no metadata of topic " + name + " came within max.block.ms", begin);
+  if (partition_count_ == 0)
+    return lookups.failure.value_or(
+        problem_of(Scope::topic, "Metadata of " + name, metadata_.why_leaderless({name})));
+  return Problem{Scope::partition, Cause::missing,
+                 "topic " + name + " has " + std::to_string(partition_count_) +
+                     " partitions, so there is no partition " +
+                     std::to_string(record.partition.value_or(0))};
 }
 
-const TopicPartition& TopicRouter::choose(Topic& topic, const OutgoingRecord& record,
-                                          std::size_t bytes) {
+// A partition without a leader does not keep records from the others.
+asio::awaitable<void> TopicRouter::run_lookup(Topic* topic) {
+  ClusterClient& cluster = runtime_.cluster();
+  Lookups& lookups = topic->lookups;
+  const std::vector<std::string> names(1, topic->chosen.topic);
+  const bool was_missing = lookups.failure && lookups.failure->cause == Cause::missing;
+  const RetryPolicy policy{.time_max = std::chrono::hours(24 * 365),
+                           .missing_max = was_missing ? Duration() : new_topic_delay_max,
+                           .repeat_unknown_outcome = true};
+  Backoff backoff(policy, runtime_.now(), cluster.seed());
+  for (std::optional<Instant> next = Instant(); next && runtime_.now() <= lookups.wanted_until;) {
+    const Result<void> asked = co_await cluster.look_up(names, *next);
+    lookups.failure.reset();
+    if (asked.ok() && metadata_.partition_count(names[0]) > 0) break;
+    const protocol::ErrorCode code = metadata_.why_leaderless(topic->chosen);
+    lookups.failure = asked.ok() ? problem_of(Scope::topic, "Metadata of " + names[0], code)
+                                 : problem_of(Scope::topic, asked.error());
+    next = asked.ok() ? backoff.after(code, runtime_.now())
+                      : backoff.after(asked.error(), runtime_.now());
+    if (next)
+      cluster.warn_if_lasting(backoff.begin(), "Metadata",
+                              "still retrying: " + lookups.failure->detail);
+  }
+  lookups.is_running = false;
+  ++lookups.ended;
+}
+
+const TopicPartition& TopicRouter::choose(const OutgoingRecord& record, std::size_t bytes) {
+  Topic& topic = *last_;
   std::int32_t& partition = topic.chosen.partition;
-  const std::int32_t count = topic.partition_count;
+  const std::int32_t count = partition_count_;
   if (record.partition.has_value()) {
     partition = *record.partition;
   } else if (count == 1) {
@@ -94,7 +99,8 @@ const TopicPartition& TopicRouter::choose(Topic& topic, const OutgoingRecord& re
   } else if (record.key.has_value()) {
     partition = partition_of_key(*record.key, count);
   } else if (topic.sticky_partition >= 0 && topic.sticky_partition < count &&
-             topic.sticky_bytes < runtime_.settings().sender.sticky_bytes) {
+             topic.sticky_bytes < runtime_.settings().sender.sticky_bytes &&
+             topic.sticky_since == changes_) {
     partition = topic.sticky_partition;
     topic.sticky_bytes += bytes;
   } else {
@@ -103,6 +109,7 @@ const TopicPartition& TopicRouter::choose(Topic& topic, const OutgoingRecord& re
       partition = (partition + 1) % count;
     topic.sticky_partition = partition;
     topic.sticky_bytes = bytes;
+    topic.sticky_since = changes_;
   }
   return topic.chosen;
 }

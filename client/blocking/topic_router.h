@@ -16,32 +16,41 @@ namespace fencepost::client {
 // All calls need the runtime's lock.
 class TopicRouter {
  public:
-  struct Topic {
-    TopicPartition chosen;  // by the last choose()
-    std::int32_t partition_count = 0;
-    std::int32_t sticky_partition = -1;
-    std::size_t sticky_bytes = 0;
-    bool was_missing = false;
-  };
-
   explicit TopicRouter(Runtime& runtime);
 
-  // The record's topic, if its partition can be chosen without look_up().
-  Topic* find(const OutgoingRecord& record);
-  // Fetches the topic's metadata, and releases the lock for up to max.block.ms. Afterwards find()
-  // succeeds. Errors: retry; fix for a missing topic or partition.
-  Status look_up(Lock& lock, const OutgoingRecord& record);
-  // The result is valid until the next call.
-  const TopicPartition& choose(Topic& topic, const OutgoingRecord& record, std::size_t bytes);
+  // Whether the record's partition can be chosen without look_up().
+  bool knows(const OutgoingRecord& record);
+  // Waits for the topic's metadata until the deadline. All callers share one lookup.
+  Failure look_up(Lock& lock, const OutgoingRecord& record, Instant deadline);
+  // Call it right after knows(). The result is valid until the next call.
+  const TopicPartition& choose(const OutgoingRecord& record, std::size_t bytes);
 
  private:
-  Task<protocol::MetadataResponse> refresh(Topic* topic);
-  asio::awaitable<void> keep_fresh(Topic* topic);
+  struct Lookups {
+    bool is_running = false;
+    Instant wanted_until{};
+    Failure failure;          // of the last one
+    std::uint64_t ended = 0;  // a count
+    Instant paid_until{};     // limits their rate
+  };
+  struct Topic {
+    TopicPartition chosen;  // by the last choose()
+    std::int32_t sticky_partition = -1;
+    std::size_t sticky_bytes = 0;
+    std::uint64_t sticky_since = 0;  // after a change of the metadata, it may have no leader
+    Lookups lookups = {};
+  };
+
+  asio::awaitable<void> run_lookup(Topic* topic);
 
   Runtime& runtime_;
+  const MetadataCache& metadata_;
   Random random_;
   std::map<std::string, Topic, std::less<>> topics_;
+  // The topic of the last knows(), and its partition count at that change of the metadata.
   Topic* last_ = nullptr;
+  std::int32_t partition_count_ = 0;
+  std::uint64_t changes_ = 0;
 };
 
 }  // namespace fencepost::client

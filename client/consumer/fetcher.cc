@@ -137,10 +137,22 @@ void PartitionStream::expect_topic(const Uuid& topic_id) {
 }
 
 void PartitionStream::suspend() {
-  state_->detach(StreamState::Phase::suspended);
-  state_->buffer.reset(position(), leader_epoch());
-  state_->failure.reset();
-  state_->failing_since.reset();
+  state_->suspend();
+}
+
+void PartitionStream::pause() {
+  std::list<StreamState*>& paused = state_->fetcher->paused;
+  if (!state_->pause) state_->pause = paused.insert(paused.end(), state_.get());
+}
+
+void PartitionStream::resume() {
+  state_->end_pause();
+  state_->news.set();
+  if (state_->phase == StreamState::Phase::suspended) seek(position(), leader_epoch());
+}
+
+const Uuid& PartitionStream::topic_id() const {
+  return state_->cursor.leader().topic_id;
 }
 
 Task<Fetched> PartitionStream::poll(Instant deadline) {

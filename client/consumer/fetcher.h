@@ -68,6 +68,12 @@ class PartitionStream {
   void expect_topic(const Uuid& topic_id);
   // Drops the buffers, and fetches nothing until the next seek().
   void suspend();
+  // Fetches no further, and keeps the buffers unless other streams need the memory.
+  void pause();
+  // Continues at position() after pause() or suspend().
+  void resume();
+  // Of the topic that is being fetched; zero if it is not known.
+  [[nodiscard]] const Uuid& topic_id() const;
 
   // Waits for records, a moved position, new watermarks, the first response after a seek, an error,
   // wake() or the deadline. It returns at once while next() has not reached the end of the last

@@ -11,9 +11,6 @@ namespace fencepost::client {
 
 namespace {
 
-constexpr Duration refetch_pause_min = milliseconds(20);
-constexpr Duration refetch_pause_max = std::chrono::seconds(1);
-
 asio::awaitable<void> run_leader_fetch(std::shared_ptr<FetcherState> fetcher,
                                        std::pair<Address, int> key) {
   const std::shared_ptr<LeaderFetch> leader = fetcher->leaders.at(key);
@@ -95,6 +92,22 @@ void StreamState::detach(Phase next) {
   phase = next;
 }
 
+void StreamState::suspend() {
+  detach(Phase::suspended);
+  end_pause();
+  buffer.reset(buffer.position(), buffer.leader_epoch());
+  failure.reset();
+  backoff.reset();
+}
+
+void StreamState::end_pause() {
+  if (pause) fetcher->paused.erase(*std::exchange(pause, std::nullopt));
+}
+
+void FetcherState::evict_paused() {
+  while (!paused.empty() && !budget.allows_prefetch()) paused.front()->suspend();
+}
+
 void StreamState::locate() {
   detach(Phase::locating);
   if (!fetcher->is_stopped)
@@ -104,14 +117,14 @@ void StreamState::locate() {
 void StreamState::fail(Result<Fetched> problem) {
   detach(Phase::failed);
   const Instant now = fetcher->now();
-  const Instant since = failing_since.value_or(now);
-  failing_since = since;
-  retry_at = now + std::clamp((now - since) / 2, refetch_pause_min, refetch_pause_max);
+  if (!backoff)
+    backoff.emplace(RetryPolicy{.backoff_first = milliseconds(20)}, now, fetcher->cluster.seed());
+  retry_at = backoff->next(now);
   // A broker that refuses may not lead any more, or know less than the one that named it.
   needs_fresh_lookup = !problem || protocol::is_retriable(problem->error_code);
   if (problem.ok() ? needs_fresh_lookup : is_retriable(problem.error()))
     fetcher->cluster.warn_if_lasting(
-        since, "Fetch",
+        backoff->begin(), "Fetch",
         "Fetch of " + to_string(cursor.partition()) + " keeps failing, retrying: " +
             (problem.ok() ? explained(problem->error_code) : problem.error().text));
   failure = std::move(problem);

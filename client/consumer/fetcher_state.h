@@ -12,17 +12,20 @@
 #include "client/consumer/fetcher.h"
 #include "client/consumer/stream_buffer.h"
 #include "client/network/event.h"
+#include "client/routing/retry.h"
 
 namespace fencepost::client {
 
 class LeaderFetch;
 
-struct FetcherState {
+struct FetcherState : std::enable_shared_from_this<FetcherState> {
   FetcherState(asio::any_io_executor running_on, ClusterClient& used, FetcherOptions chosen);
 
   // Runs a coroutine that shut_down() waits for.
   static void spawn(const std::shared_ptr<FetcherState>& fetcher, asio::awaitable<void> task);
   void stop();
+  // Drops the buffers of paused streams for as long as memory is short.
+  void evict_paused();
   [[nodiscard]] Instant now() const { return cluster.clock().now(); }
 
   asio::any_io_executor executor;
@@ -34,6 +37,7 @@ struct FetcherState {
   std::map<std::pair<Address, int>, std::shared_ptr<LeaderFetch>> leaders;
   std::list<Event*> polls;
   std::list<Event*> memory_waiters;  // the polls that wait to decompress, oldest first
+  std::list<StreamState*> paused;    // with their buffers, oldest first
   bool is_stopped = false;
   int running = 0;
   Event idle;  // set while no coroutine runs
@@ -51,6 +55,9 @@ struct StreamState : std::enable_shared_from_this<StreamState> {
 
   // Leaves the leader, and ignores all responses to earlier requests.
   void detach(Phase next);
+  // Detaches, and drops the buffers.
+  void suspend();
+  void end_pause();
   // Finds the leader in the background, and attaches to it.
   void locate();
   // Detaches, and keeps the error or error code for poll().
@@ -66,11 +73,12 @@ struct StreamState : std::enable_shared_from_this<StreamState> {
   bool is_in_session = false;     // the leader's requests ask for it
   bool is_answered = false;       // a response has covered it since then
   bool is_deferred = false;       // memory is short: fetch nothing before the next poll()
+  std::optional<std::list<StreamState*>::iterator> pause;  // its place in FetcherState::paused
   bool is_polling = false;
   bool is_woken = false;
   bool needs_fresh_lookup = false;
   std::optional<Result<Fetched>> failure;
-  std::optional<Instant> failing_since;
+  std::optional<Backoff> backoff;  // while it keeps failing
   Instant retry_at{};
 };
 

@@ -97,7 +97,7 @@ bool LeaderFetch::is_current() const {
 }
 
 bool LeaderFetch::has_room(const StreamState& stream) const {
-  if (stream.is_deferred) return false;
+  if (stream.is_deferred || stream.pause) return false;
   if (stream.buffer.fetched_bytes() == 0) return true;
   const auto size = static_cast<std::size_t>(fetcher_.options.partition_bytes_max);
   return fetcher_.budget.allows_prefetch() &&
@@ -106,6 +106,7 @@ bool LeaderFetch::has_room(const StreamState& stream) const {
 }
 
 asio::awaitable<void> LeaderFetch::round() {
+  fetcher_.evict_paused();
   follow_metadata();
   update_session();
   if (stream_count_ == 0) co_return;
@@ -123,9 +124,10 @@ asio::awaitable<void> LeaderFetch::round() {
   }
 }
 
-// A deposed leader that is cut off keeps answering without errors. Only the metadata that others
-// have fetched reveals it.
+// A deposed leader that is cut off keeps answering without errors. Only metadata reveals it.
 void LeaderFetch::follow_metadata() {
+  if (fetcher_.now() >= fetcher_.cluster.next_refresh())
+    FetcherState::spawn(fetcher_.shared_from_this(), fetcher_.cluster.refresh_if_aged());
   const std::uint64_t changes = fetcher_.cluster.leader_changes();
   if (std::exchange(seen_leader_changes_, changes) == changes) return;
   for (const auto& [partition, member] : members_)

@@ -82,6 +82,11 @@ bool LeaderFetch::take_partitions(const FetchResponse& response, bool is_overdra
                 answer.log_start_offset, round_};
       if (member.stream == nullptr || !member.stream->is_in_session) continue;
       StreamState& stream = *member.stream;
+      if (fetcher_.cluster.metadata().follow_hint(partition, response, answer,
+                                                  stream.cursor.leader().epoch)) {
+        stream.locate();
+        continue;
+      }
       const std::size_t bytes = record_bytes_of(answer);
       if (bytes > 0) last_served_ = partition;
       if (bytes > 0 && is_overdraft) {
@@ -118,7 +123,7 @@ bool LeaderFetch::deliver(StreamState& stream, const PartitionData& answer) {
     stream.fail(cursor.status(step->error_code));
     return true;
   }
-  stream.failing_since.reset();
+  stream.backoff.reset();
   unanswered_.erase(cursor.partition());
   const bool is_first = !std::exchange(stream.is_answered, true);
   if (is_first || progress_of(cursor) != progress_before) {

@@ -61,7 +61,8 @@ Task<std::int64_t> list_offset_within(ClusterClient& cluster, TopicPartition par
     call.fresh_lookup = std::exchange(is_repeated, true);
     return list_offset(cluster, partition, timestamp, isolation_level, call);
   };
-  Result<ListedOffset> listed = co_await run_with_retries(cluster.clock(), policy, 0, attempt);
+  Result<ListedOffset> listed =
+      co_await run_with_retries(cluster.clock(), policy, cluster.seed(), attempt);
   if (!listed) co_return listed.error();
   if (listed->error_code != protocol::ErrorCode::none)
     co_return error_of("ListOffsets of " + to_string(partition), listed->error_code);

@@ -9,53 +9,54 @@ namespace {
 using protocol::ErrorCode;
 
 enum class RoundEnd {
-  stable,     // a member of the new generation
-  again,      // join again, at once or after a pause
-  forgotten,  // the group does not know us any more
+  stable,  // a member of the generation
+  failed,  // try again after a pause
+  rejoin,  // join again, as the group or the assignment demands
 };
 
 // What came of a JoinGroup, SyncGroup or Heartbeat. Errors: refused for good.
 template <class Response>
 Result<RoundEnd> meaning_of(MembershipState& state, const std::string& step,
                             const Result<Response>& answer) {
-  state.note_answer(answer.ok() ? answer->error_code : ErrorCode::network_exception);
-  if (!answer && !is_retriable(answer.error())) return answer.error();
-  if (!answer) {
-    state.note_failure(step, answer.error());
-    return RoundEnd::again;
-  }
-  const ErrorCode code = answer->error_code;
+  const ErrorCode code = answer.ok() ? answer->error_code : ErrorCode::network_exception;
+  state.note_answer(code);
   // A round whose SyncGroup fails every time has not succeeded by its JoinGroup.
-  if (code != ErrorCode::none && code != ErrorCode::rebalance_in_progress)
-    state.note_failure(step, code);
-  else if (step != "JoinGroup")
-    state.failing_since.reset();
-  if (is_worth_retrying(code)) return RoundEnd::again;
-  switch (code) {
-    case ErrorCode::none:
-      return RoundEnd::stable;
-    case ErrorCode::unknown_member_id:
-    case ErrorCode::illegal_generation:
-      return RoundEnd::forgotten;
-    case ErrorCode::rebalance_in_progress:
-      return RoundEnd::again;
-    default:
-      return refusal(state, step, code);
+  constexpr bool is_join = std::is_same_v<Response, protocol::JoinGroupResponse>;
+  if (code == ErrorCode::none || (code == ErrorCode::rebalance_in_progress && !is_join)) {
+    if (!is_join) state.note_success();
+    return code == ErrorCode::none ? RoundEnd::stable : RoundEnd::rejoin;
   }
+  const bool is_evicted =
+      code == ErrorCode::unknown_member_id || code == ErrorCode::illegal_generation;
+  const Result<void> noted =
+      answer.ok()
+          ? state.note_failure(step, code, is_evicted || code == ErrorCode::rebalance_in_progress)
+          : state.note_failure(step, answer.error());
+  if (!noted) return noted.error();
+  if (is_evicted && state.newest_generation != unknown_generation) state.note_loss();
+  if (code == ErrorCode::unknown_member_id) state.member.forget();
+  return RoundEnd::failed;
 }
 
-// Asks for the coordinator again when the last answer was none of its.
-MemberOverrides routed(MembershipState& state) {
-  state.asked_at = state.cluster.clock().now();
-  MemberOverrides overrides;
-  overrides.call.fresh_lookup = std::exchange(state.fresh_lookup, false);
-  return overrides;
+Task<RoundEnd> heartbeat(MembershipPointer state) {
+  const MemberOverrides overrides{.call = state->next_heartbeat()};
+  const Result<protocol::HeartbeatResponse> answer = co_await state->member.heartbeat(overrides);
+  co_return meaning_of(*state, "Heartbeat", answer);
 }
 
 asio::awaitable<void> beat_once(MembershipPointer state) {
-  Result<protocol::HeartbeatResponse> answer = co_await state->member.heartbeat(routed(*state));
-  Result<RoundEnd> ignored = meaning_of(*state, "Heartbeat", answer);
-  if (!ignored) co_return;
+  (void)co_await heartbeat(state);
+}
+
+// A round may take minutes, so its timeout would not reveal a frozen coordinator in time.
+asio::awaitable<void> follow_coordinator(MembershipPointer state) {
+  ClusterClient& cluster = state->cluster;
+  const std::string& group = state->shown.group_id;
+  const std::optional<Address> before = cluster.known_coordinator(CoordinatorType::group, group);
+  if (!before || cluster.clock().now() < state->asked_at + state->session_timeout() / 2) co_return;
+  std::string problem;
+  const auto now = co_await cluster.ask_for_coordinator(CoordinatorType::group, group, &problem);
+  if (state->is_in_join_round && now.ok() && now->has_value() && *now != before) cluster.close();
 }
 
 // Gives up what an eager rebalance takes, before the group is told that it may.
@@ -65,20 +66,25 @@ asio::awaitable<void> give_up_all(MembershipPointer state) {
 }
 
 // One JoinGroup and SyncGroup. Errors: refused for good.
-Task<RoundEnd> join_round(MembershipPointer state) {
+asio::awaitable<void> join_round(MembershipPointer state, Result<RoundEnd>* end) {
+  state->is_in_join_round = true;
   state->member.set_owned(state->owned);
-  Result<protocol::JoinGroupResponse> joined = co_await state->member.join_group(routed(*state));
-  Result<RoundEnd> end = meaning_of(*state, "JoinGroup", joined);
-  if (!end || *end != RoundEnd::stable) co_return end;
-  if (state->is_stopping) co_return RoundEnd::again;
-  state->asked_at = state->cluster.clock().now();
-  Result<protocol::SyncGroupResponse> synced = co_await state->member.sync_group();
-  co_return meaning_of(*state, "SyncGroup", synced);
+  const MemberOverrides overrides{.call = state->next_call()};
+  const Result<protocol::JoinGroupResponse> joined = co_await state->member.join_group(overrides);
+  *end = meaning_of(*state, "JoinGroup", joined);
+  if (end->ok() && state->is_stopping) *end = RoundEnd::failed;
+  if (end->ok() && **end == RoundEnd::stable) {
+    state->asked_at = state->cluster.clock().now();
+    const Result<protocol::SyncGroupResponse> synced = co_await state->member.sync_group();
+    *end = meaning_of(*state, "SyncGroup", synced);
+  }
+  state->is_in_join_round = false;
 }
 
 // The new generation covers only its own assignment. Returns true when partitions were revoked: the
 // member then has to rejoin, so that the leader can reassign them.
 asio::awaitable<bool> take_assignment(MembershipPointer state) {
+  const bool had_other_topics = state->member.drop_unsubscribed();
   const std::vector<TopicPartition> target = state->member.assignment();
   std::vector<TopicPartition> revoked = without(state->owned, target);
   std::vector<TopicPartition> added = without(target, state->owned);
@@ -89,7 +95,7 @@ asio::awaitable<bool> take_assignment(MembershipPointer state) {
   state->update_shown_generation();
   ++state->joins;
   co_await call_back(state, state->callbacks.on_assigned, std::move(added), beat_once);
-  co_return gives_up || state->member.must_rejoin();
+  co_return gives_up || had_other_topics || state->member.must_rejoin();
 }
 
 asio::awaitable<void> look_for_partitions(MembershipPointer state, bool* is_stale) {
@@ -97,80 +103,71 @@ asio::awaitable<void> look_for_partitions(MembershipPointer state, bool* is_stal
   *is_stale = looked.ok() && *looked;
 }
 
-// Heartbeats until the group wants something else, its leader has partitions to assign, or stop().
-Task<RoundEnd> stay(MembershipPointer state) {
+// Heartbeats until the member has to join again, or stop(). Errors: refused for good.
+Task<void> stay(MembershipPointer state) {
   bool is_stale = false;
   Instant last_look = state->cluster.clock().now();
   const std::function<asio::awaitable<void>()> look = [&state, &is_stale] {
     return look_for_partitions(state, &is_stale);
   };
-  while (!state->is_stopping) {
-    co_await pause(state, state->options.heartbeat_interval);
-    if (state->is_stopping) break;
-    Result<protocol::HeartbeatResponse> answer = co_await state->member.heartbeat(routed(*state));
-    Result<RoundEnd> meaning = meaning_of(*state, "Heartbeat", answer);
-    const bool is_asked_to_join =
-        answer.ok() && answer->error_code == ErrorCode::rebalance_in_progress;
-    if (!meaning || *meaning == RoundEnd::forgotten || is_asked_to_join) co_return meaning;
-    const Duration age_max =
-        state->member.misses_topic() ? Duration() : state->options.metadata_max_age;
-    if (!state->member.is_leader() || state->cluster.clock().now() < last_look + age_max) continue;
+  while (!is_stale) {
+    co_await pause(state);
+    if (state->is_stopping || state->is_lost) break;
+    const Result<RoundEnd> meaning = co_await heartbeat(state);
+    if (!meaning) co_return meaning.error();
+    if (*meaning == RoundEnd::rejoin) break;
+    const bool is_aged =
+        state->cluster.clock().now() >= last_look + state->options.metadata_max_age;
+    if (*meaning == RoundEnd::failed || !(is_aged || state->member.doubts_assignment())) continue;
     co_await run_with_heartbeats(state, look, beat_once);
-    if (is_stale) co_return RoundEnd::again;
     last_look = state->cluster.clock().now();
-    if (state->member.misses_topic())
+    if (state->member.misses_topic() && !is_stale)
       state->cluster.warn("missing topic", "group " + state->shown.group_id +
                                                " waits for a subscribed topic that does not exist");
   }
-  co_return RoundEnd::stable;
+  co_return Result<void>();
 }
 
-asio::awaitable<void> leave(MembershipPointer state) {
-  co_await give_up_all(state);
-  state->show_nothing();
-  const bool is_static = state->options.member.group_instance_id.has_value();
-  if (is_static || state->member.member_id().empty()) co_return;
-  Result<protocol::LeaveGroupResponse> ignored = co_await state->member.leave_group(routed(*state));
-  if (!ignored) co_return;
-}
-
-asio::awaitable<void> be_forgotten(MembershipPointer state) {
-  co_await lose_all(state);
-  state->member.forget();
+asio::awaitable<bool> send_leave(MembershipState* state) {
+  if (state->options.member.group_instance_id || state->member.member_id().empty()) co_return false;
+  const MemberOverrides overrides{.call = state->next_call()};
+  const Result<protocol::LeaveGroupResponse> answer = co_await state->member.leave_group(overrides);
+  state->note_answer(answer.ok() ? answer->error_code : ErrorCode::network_exception);
+  co_return answer.ok() && protocol::is_retriable(answer->error_code);
 }
 
 // Rounds, and what is between them, until stop(). Errors: refused for good.
 Task<void> take_part(MembershipPointer state) {
-  const bool is_eager = state->options.protocol == GroupProtocol::eager;
-  while (!state->is_stopping) {
-    if (is_eager) co_await give_up_all(state);
-    if (state->is_stopping) break;
-    state->is_in_join_round = true;
-    Result<RoundEnd> round = co_await join_round(state);
-    state->is_in_join_round = false;
+  Result<RoundEnd> round = RoundEnd::failed;
+  const std::function<asio::awaitable<void>()> join = [&] { return join_round(state, &round); };
+  while (true) {
+    if (state->options.protocol == GroupProtocol::eager && !state->is_lost)
+      co_await give_up_all(state);
+    co_await settle_losses(state);
+    if (state->is_stopping) co_return Result<void>();
+    co_await run_with_heartbeats(state, join, follow_coordinator);
     if (!round) co_return round.error();
-    if (round.value() == RoundEnd::forgotten) co_await be_forgotten(state);
-    if (state->is_stopping && round.value() != RoundEnd::stable) break;
-    if (round.value() != RoundEnd::stable) {
-      co_await pause(state, state->options.retry_backoff);
-      continue;
-    }
+    if (*round == RoundEnd::failed) co_await pause(state);
+    if (*round != RoundEnd::stable || state->is_lost) continue;
     const bool joins_again = co_await take_assignment(state);
     if (joins_again) continue;
-    Result<RoundEnd> stayed = co_await stay(state);
-    if (!stayed) co_return stayed.error();
-    if (stayed.value() == RoundEnd::forgotten) co_await be_forgotten(state);
+    const Result<void> stayed = co_await stay(state);
+    if (!stayed) co_return stayed;
   }
-  co_return Result<void>();
 }
 
 }  // namespace
 
 Task<void> run_classic(MembershipPointer state) {
+  state->send_leave = [it = state.get()] { return send_leave(it); };
   Result<void> ended = co_await take_part(state);
-  if (!ended) co_await lose_all(state);
+  state->stop();
+  if (!ended) state->note_loss();
+  co_await settle_losses(state);
+  co_await give_up_all(state);
+  state->show_nothing();
   // Also after a refusal: the others would wait for us until our session ends.
-  co_await leave(state);
+  co_await leave_group(state);
   co_return ended;
 }
 

@@ -18,7 +18,8 @@ protocol::ConsumerGroupHeartbeatRequest ConsumerMember::heartbeat(
   request.subscribed_topic_names = topics;
   auto& reported = request.topic_partitions.emplace();
   for (const TopicPartition& it : owned) {
-    const Uuid id = cluster.topic_id(it.topic);
+    const Uuid id =
+        topic_ids.contains(it.topic) ? topic_ids.at(it.topic) : cluster.topic_id(it.topic);
     if (reported.empty() || reported.back().topic_id != id) reported.emplace_back().topic_id = id;
     reported.back().partitions.push_back(it.partition);
   }
@@ -31,14 +32,18 @@ bool ConsumerMember::apply(const ClusterClient& cluster,
   if (response.member_id && !response.member_id->empty()) member_id = *response.member_id;
   if (!response.assignment) return true;
   std::vector<TopicPartition> partitions;
+  bool is_complete = true;
   for (const auto& topic : response.assignment->topic_partitions) {
     const std::string name = cluster.topic_name(topic.topic_id);
-    if (name.empty()) return false;
+    is_complete = is_complete && !name.empty();
+    if (name.empty()) continue;
+    topic_ids[name] = topic.topic_id;
     for (const std::int32_t partition : topic.partitions) partitions.push_back({name, partition});
   }
   std::ranges::sort(partitions);
+  partitions.erase(std::unique(partitions.begin(), partitions.end()), partitions.end());
   assignment = std::move(partitions);
-  return true;
+  return is_complete;
 }
 
 // To a joining member, GROUP_ID_NOT_FOUND means that the group uses the classic protocol.

@@ -23,13 +23,14 @@ struct ConsumerMember {
   std::optional<std::string> instance_id;
   std::int32_t epoch = joining_epoch;
   std::vector<TopicPartition> assignment;  // the coordinator's latest, sorted
+  std::map<std::string, Uuid> topic_ids;   // as the coordinator has named them
 
   // The next heartbeat. `owned` lists the partitions that the member has not released, sorted.
   [[nodiscard]] protocol::ConsumerGroupHeartbeatRequest heartbeat(
       const ClusterClient& cluster, const std::string& group_id,
       const std::vector<TopicPartition>& owned) const;
-  // Applies a successful response. Returns false, and keeps the previous assignment, when the new
-  // one names a topic id that the client's metadata lacks.
+  // Applies a successful response. Returns false if the assignment names a topic id that the
+  // client's metadata lacks; that topic is left out.
   bool apply(const ClusterClient& cluster,
              const protocol::ConsumerGroupHeartbeatResponse& response);
   // Whether that error means that the group has removed this member.

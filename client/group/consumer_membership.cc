@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include <set>
 #include "client/group/consumer_member.h"
 #include "client/group/membership_state.h"
 #include "protocol/base/random.h"
@@ -40,52 +41,44 @@ Uuid random_uuid(std::optional<std::uint64_t> seed) {
   return uuid;
 }
 
-// Why the group will not have us; nothing when it does, or may later.
-std::optional<Error> refusal_of(const MembershipState& state, const ConsumerState& consumer,
-                                const Result<ConsumerGroupHeartbeatResponse>& answer) {
-  if (!answer) return is_retriable(answer.error()) ? std::nullopt : std::optional(answer.error());
-  const ErrorCode code = answer->error_code;
-  const bool may_pass = code == ErrorCode::none || code == ErrorCode::unreleased_instance_id ||
-                        code == ErrorCode::fenced_member_epoch ||
-                        consumer.member.is_evicted_by(code) || is_worth_retrying(code);
-  return may_pass ? std::nullopt : std::optional(refusal(state, heartbeat_name, code));
-}
-
 // One heartbeat, and what it tells.
 asio::awaitable<void> beat_once(MembershipPointer state, ConsumerPointer consumer) {
-  CallOptions call;
-  call.fresh_lookup = std::exchange(state->fresh_lookup, false);
+  const CallOptions call = state->next_heartbeat();
   ConsumerGroupHeartbeatRequest request =
       consumer->member.heartbeat(state->cluster, state->options.member.group_id, state->owned);
   std::string key = request.group_id;
-  state->asked_at = state->cluster.clock().now();
   Result<ConsumerGroupHeartbeatResponse> answer = co_await state->cluster.call_coordinator(
       CoordinatorType::group, std::move(key), std::move(request), call);
   consumer->answer = answer.ok() ? answer->error_code : ErrorCode::network_exception;
   state->note_answer(consumer->answer);
-  consumer->refusal = refusal_of(*state, *consumer, answer);
   if (!answer && answer.error().kind == ErrorKind::unknown_outcome)
     consumer->may_have_joined = true;
-  if (!consumer->refusal.has_value() && !answer)
-    state->note_failure(heartbeat_name, answer.error());
-  else if (!consumer->refusal.has_value() && consumer->answer != ErrorCode::none)
-    state->note_failure(heartbeat_name, consumer->answer);
-  if (consumer->answer != ErrorCode::none) co_return;
-  if (answer->heartbeat_interval_ms > 0)
-    state->options.heartbeat_interval = milliseconds(answer->heartbeat_interval_ms);
   ConsumerMember& member = consumer->member;
-  bool is_applied = member.apply(state->cluster, *answer);
-  if (!is_applied) {
-    std::vector<std::string> topics = member.topics;
-    Result<protocol::MetadataResponse> metadata =
-        co_await state->cluster.refresh_metadata(std::move(topics));
-    is_applied = metadata.ok() && member.apply(state->cluster, *answer);
-  }
-  if (!is_applied) {
-    state->note_failure(heartbeat_name, ErrorCode::unknown_topic_id);
+  if (const ErrorCode code = consumer->answer; code != ErrorCode::none) {
+    const bool is_evicted = member.is_evicted_by(code);
+    const bool may_pass = is_evicted || code == ErrorCode::unreleased_instance_id ||
+                          code == ErrorCode::fenced_member_epoch;
+    if (member.epoch < ConsumerMember::joining_epoch) co_return;
+    const Result<void> noted = answer.ok() ? state->note_failure(heartbeat_name, code, may_pass)
+                                           : state->note_failure(heartbeat_name, answer.error());
+    if (!noted) consumer->refusal = noted.error();
+    if (is_evicted) state->note_loss();
+    if (is_evicted) member.reset();
     co_return;
   }
-  state->failing_since.reset();
+  if (answer->heartbeat_interval_ms > 0)
+    state->options.heartbeat_interval = milliseconds(answer->heartbeat_interval_ms);
+  if (member.epoch < ConsumerMember::joining_epoch) co_return;
+  state->note_success();
+  if (!member.apply(state->cluster, *answer)) {
+    (void)co_await state->cluster.look_up(member.topics);
+    if (!member.apply(state->cluster, *answer))
+      (void)state->note_failure(heartbeat_name, ErrorCode::unknown_topic_id, true);
+  }
+  // A static member that restarts with other topics gets its old partitions first.
+  const std::set<std::string> topics(member.topics.begin(), member.topics.end());
+  std::erase_if(member.assignment,
+                [&](const TopicPartition& it) { return !topics.contains(it.topic); });
   state->grant(member.member_id, member.epoch, member.assignment);
 }
 
@@ -106,49 +99,36 @@ asio::awaitable<bool> reconcile(MembershipPointer state, ConsumerPointer consume
   co_return true;
 }
 
-asio::awaitable<void> leave(MembershipPointer state, ConsumerPointer consumer) {
-  KeepAlive keep_alive = [consumer](MembershipPointer it) { return beat_once(it, consumer); };
-  std::vector<TopicPartition> revoked = state->owned;
-  co_await call_back(state, state->callbacks.on_revoked, std::move(revoked), keep_alive);
-  state->owned.clear();
-  state->show_nothing();
-  const bool is_static = state->options.member.group_instance_id.has_value();
-  if (consumer->member.epoch > ConsumerMember::joining_epoch || consumer->may_have_joined) {
-    consumer->member.epoch =
-        is_static ? ConsumerMember::leaving_static_epoch : ConsumerMember::leaving_epoch;
-    co_await beat_once(state, consumer);
-    state->show_nothing();
-  }
-}
-
-// Kafka 4.0 and 4.1 fence a joining member that they still know, until its session expires.
-asio::awaitable<void> leave_to_rejoin(MembershipPointer state, ConsumerPointer consumer) {
-  consumer->member.epoch = ConsumerMember::leaving_epoch;
+asio::awaitable<bool> send_leave(MembershipPointer state, ConsumerPointer consumer,
+                                 bool keeps_place) {
+  ConsumerMember& member = consumer->member;
+  if (member.epoch == ConsumerMember::joining_epoch && !consumer->may_have_joined) co_return false;
+  member.epoch = keeps_place ? ConsumerMember::leaving_static_epoch : ConsumerMember::leaving_epoch;
   co_await beat_once(state, consumer);
   state->show_nothing();
-  consumer->member.reset();
+  member.reset();
+  consumer->may_have_joined = protocol::is_retriable(consumer->answer);
+  co_return consumer->may_have_joined && consumer->answer != ErrorCode::network_exception;
 }
 
 // Heartbeats, and what they ask for, until stop(). Errors: refused for good.
 Task<void> take_part(MembershipPointer state, ConsumerPointer consumer) {
-  while (!state->is_stopping) {
+  while (true) {
+    co_await settle_losses(state);
+    if (state->is_stopping) co_return Result<void>();
     co_await beat_once(state, consumer);
     if (consumer->refusal.has_value()) co_return *consumer->refusal;
-    if (consumer->member.is_evicted_by(consumer->answer)) {
-      co_await lose_all(state);
-      consumer->member.reset();
-      continue;
+    if (state->is_lost) continue;
+    bool has_changed = false;
+    if (consumer->answer == ErrorCode::none) {
+      has_changed = co_await reconcile(state, consumer);
+    } else if (consumer->answer == ErrorCode::fenced_member_epoch) {
+      // Kafka 4.0 and 4.1 fence a joining member that they still know, until its session expires.
+      consumer->may_have_joined = true;
+      co_await send_leave(state, consumer, false);
     }
-    if (consumer->answer != ErrorCode::none) {
-      if (consumer->answer == ErrorCode::fenced_member_epoch)
-        co_await leave_to_rejoin(state, consumer);
-      co_await pause(state, state->options.retry_backoff);
-      continue;
-    }
-    const bool has_changed = co_await reconcile(state, consumer);
-    if (!has_changed) co_await pause(state, state->options.heartbeat_interval);
+    if (!has_changed) co_await pause(state);
   }
-  co_return Result<void>();
 }
 
 }  // namespace
@@ -159,9 +139,20 @@ Task<void> run_consumer(MembershipPointer state) {
   consumer->member.rebalance_timeout = state->options.member.rebalance_timeout;
   consumer->member.instance_id = state->options.member.group_instance_id;
   consumer->member.member_id = to_string(random_uuid(state->options.seed));
+  state->send_leave = [&] {
+    return send_leave(state, consumer, consumer->member.instance_id.has_value());
+  };
   Result<void> ended = co_await take_part(state, consumer);
-  if (!ended) co_await lose_all(state);
-  co_await leave(state, consumer);
+  state->stop();
+  if (!ended) state->note_loss();
+  co_await settle_losses(state);
+  const KeepAlive keep_alive = [consumer](MembershipPointer it) {
+    return beat_once(std::move(it), consumer);
+  };
+  co_await call_back(state, state->callbacks.on_revoked, state->owned, keep_alive);
+  state->owned.clear();
+  state->show_nothing();
+  co_await leave_group(state);
   co_return ended;
 }
 

@@ -77,12 +77,18 @@ protocol::JoinGroupRequest GroupMember::join_request(const MemberOverrides& over
   request.member_id = overrides.member_id.value_or(member_id_);
   request.group_instance_id = overrides.group_instance_id.value_or(options_.group_instance_id);
   request.protocol_type = consumer_protocol_type;
-  auto& protocol = request.protocols.emplace_back();
-  protocol.name = name_of(options_.assignor);
-  const bool shows_owned = options_.assignor == Assignor::cooperative_sticky;
   const std::int32_t generation = overrides.generation.value_or(generation_);
-  protocol.metadata = shows_owned ? encode_subscription(options_.topics, owned_, generation)
-                                  : encode_subscription(options_.topics);
+  for (const std::optional<Assignor> it :
+       {std::optional(options_.assignor), options_.second_assignor}) {
+    if (!it.has_value()) continue;
+    auto& protocol = request.protocols.emplace_back();
+    protocol.name = name_of(*it);
+    // A follower starts a rebalance only if its metadata differs from the last, as the generation
+    // does.
+    protocol.metadata = it == Assignor::cooperative_sticky || wants_rebalance_
+                            ? encode_subscription(options_.topics, owned_, generation)
+                            : encode_subscription(options_.topics);
+  }
   return request;
 }
 
@@ -101,6 +107,14 @@ Task<protocol::JoinGroupResponse> GroupMember::join_group(MemberOverrides overri
                                                    request, options);
   }
   if (!response || response->error_code != ErrorCode::none) co_return response;
+  if (options_.group_instance_id && member_id_.empty())
+    may_inherit_ = true;
+  else if (generation_ != response->generation_id)
+    may_inherit_ = false;
+  const std::optional<Assignor> second = options_.second_assignor;
+  selected_ = second && response->protocol_name == name_of(*second) ? second : std::nullopt;
+  wants_rebalance_ = false;
+  partition_counts_.clear();
   generation_ = response->generation_id;
   member_id_ = response->member_id;
   leader_id_ = response->leader;
@@ -120,26 +134,59 @@ Task<std::map<std::string, int>> GroupMember::count_partitions(std::set<std::str
   if (!metadata) co_return metadata.error();
   for (const auto& topic : metadata->topics) {
     const std::string name = topic.name.value_or(std::string());
-    if (topic.error_code != ErrorCode::none && !protocol::is_retriable(topic.error_code))
+    if (topic.error_code != ErrorCode::none && !protocol::is_retriable(topic.error_code) &&
+        !options_.skips_refused_topics)
       co_return error_of("Metadata of " + name, topic.error_code);
-    counts[name] = static_cast<int>(topic.partitions.size());
+    counts[name] =
+        std::max(cluster_->partition_count(name), static_cast<int>(topic.partitions.size()));
   }
   co_return counts;
 }
 
 bool GroupMember::misses_topic() const {
-  return is_leader() &&
-         std::ranges::any_of(partition_counts_, [](const auto& it) { return it.second == 0; });
+  return std::ranges::any_of(partition_counts_, [](const auto& it) { return it.second == 0; });
 }
 
+bool GroupMember::holds_missing_partition() const {
+  const MetadataCache& metadata = cluster_->metadata();
+  return std::ranges::any_of(assignment_, [&metadata](const TopicPartition& it) {
+    return metadata.asked_at(it.topic) != Instant::min() &&
+           it.partition >= metadata.partition_count(it.topic);
+  });
+}
+
+bool GroupMember::doubts_assignment() const {
+  return partition_counts_.empty() || may_inherit_ || holds_missing_partition() ||
+         std::ranges::any_of(partition_counts_, [this](const auto& it) {
+           return it.second == 0 || it.second != cluster_->partition_count(it.first);
+         });
+}
+
+// Followers look too. Their fetches show a deletion first, and before KIP-814 a static leader that
+// has restarted does not know that it leads.
 Task<bool> GroupMember::has_stale_assignment() {
-  if (!is_leader()) co_return false;
-  const std::map<std::string, int> assigned = partition_counts_;
-  std::set<std::string> topics;
-  for (const auto& [topic, count] : assigned) topics.insert(topic);
+  std::set<std::string> topics(options_.topics.begin(), options_.topics.end());
+  for (const auto& [topic, count] : partition_counts_) topics.insert(topic);
   Result<std::map<std::string, int>> counts = co_await count_partitions(std::move(topics));
   if (!counts) co_return counts.error();
-  co_return *counts != assigned;
+  if (partition_counts_.empty()) partition_counts_ = *counts;
+  // Only once: the leader may see a topic that is denied to this member.
+  const bool had_missing = std::exchange(has_missing_, holds_missing_partition());
+  wants_rebalance_ = *counts != partition_counts_ || (has_missing_ && !had_missing);
+  if (wants_rebalance_ || !std::exchange(may_inherit_, false)) co_return wants_rebalance_;
+  const auto is_unassigned = [&](const std::string& topic) {
+    return counts->at(topic) > 0 &&
+           std::ranges::count(assignment_, topic, &TopicPartition::topic) == 0;
+  };
+  co_return wants_rebalance_ = basis_.empty() ? std::ranges::any_of(options_.topics, is_unassigned)
+                                              : basis_ != basis_of(options_.topics, *counts);
+}
+
+bool GroupMember::drop_unsubscribed() {
+  const std::set<std::string> topics(options_.topics.begin(), options_.topics.end());
+  return wants_rebalance_ = std::erase_if(assignment_, [&](const auto& it) {
+                              return !topics.contains(it.topic);
+                            }) > 0;
 }
 
 Task<std::vector<protocol::SyncGroupRequest::SyncGroupRequestAssignment>> GroupMember::assign() {
@@ -157,14 +204,17 @@ Task<std::vector<protocol::SyncGroupRequest::SyncGroupRequestAssignment>> GroupM
   if (!counts) co_return counts.error();
   partition_counts_ = std::move(*counts);
   std::vector<protocol::SyncGroupRequest::SyncGroupRequestAssignment> assignments;
-  const auto assigned = options_.assignor == Assignor::range
+  const auto assigned = selected_.value_or(options_.assignor) == Assignor::range
                             ? assign_ranges(subscribers, partition_counts_)
                             : assign_cooperatively(subscribers, partition_counts_);
   const std::set<std::string> revoking = revoking_static_members(subscribers, assigned);
-  for (const auto& [member_id, partitions] : assigned) {
+  std::ranges::sort(subscribers, {}, &Subscriber::member_id);
+  for (const Subscriber& it : subscribers) {
     auto& assignment = assignments.emplace_back();
-    assignment.member_id = member_id;
-    assignment.assignment = encode_assignment(partitions, revoking.contains(member_id));
+    assignment.member_id = it.member_id;
+    assignment.assignment =
+        encode_assignment(assigned.at(it.member_id), revoking.contains(it.member_id),
+                          it.group_instance_id ? basis_of(it.topics, partition_counts_) : "");
   }
   co_return assignments;
 }
@@ -177,7 +227,7 @@ Task<protocol::SyncGroupResponse> GroupMember::sync_group(MemberOverrides overri
   request.member_id = shown.member_id;
   request.group_instance_id = shown.group_instance_id;
   request.protocol_type = consumer_protocol_type;
-  request.protocol_name = name_of(options_.assignor);
+  request.protocol_name = name_of(selected_.value_or(options_.assignor));
   if (is_leader()) {
     Result<std::vector<protocol::SyncGroupRequest::SyncGroupRequestAssignment>> assigned =
         co_await assign();
@@ -192,6 +242,7 @@ Task<protocol::SyncGroupResponse> GroupMember::sync_group(MemberOverrides overri
   Result<std::vector<TopicPartition>> partitions = decode_assignment(response->assignment);
   if (!partitions) co_return partitions.error();
   assignment_ = std::move(partitions).value();
+  basis_ = basis_in(response->assignment);
   must_rejoin_ = assignment_asks_to_rejoin(response->assignment);
   co_return response;
 }

@@ -35,6 +35,9 @@ struct GroupMemberOptions {
   Duration session_timeout = std::chrono::seconds(45);
   Duration rebalance_timeout = std::chrono::minutes(5);
   Assignor assignor = Assignor::range;
+  std::optional<Assignor> second_assignor = std::nullopt;  // offered too; the group selects one
+  bool skips_refused_topics =
+      false;  // a denied or invalid topic counts as missing, not as an error
 };
 
 // What a call uses instead of what the member remembers.
@@ -69,11 +72,15 @@ class GroupMember {
   // API 14. The leader of the generation assigns; that takes the partition counts, looked
   // up before. A topic that is missing has no partitions. A success replaces the assignment.
   Task<protocol::SyncGroupResponse> sync_group(MemberOverrides overrides = {});
-  // Whether a topic has another number of partitions than when this member, as the leader, looked
-  // them up for sync_group(): then it has to join again. False for who is no leader.
+  // Looks the topics up. True if their partitions or the subscription have changed since the
+  // assignment was made: the member then has to join again, which starts a rebalance.
   Task<bool> has_stale_assignment();
-  // Whether a topic was missing when this member, as the leader, looked: it may be in the making.
+  // Whether the cached metadata gives a reason to ask that.
+  bool doubts_assignment() const;
+  // Whether a topic was missing when this member looked: it may be in the making.
   bool misses_topic() const;
+  // Removes other topics from the assignment. True if there were any: it then has to join again.
+  bool drop_unsubscribed();
   // API 12.
   Task<protocol::HeartbeatResponse> heartbeat(MemberOverrides overrides = {});
   // API 13. After a success the member has no generation, member id and assignment.
@@ -105,6 +112,7 @@ class GroupMember {
 
  private:
   protocol::JoinGroupRequest join_request(const MemberOverrides& overrides) const;
+  bool holds_missing_partition() const;
   Task<std::map<std::string, int>> count_partitions(std::set<std::string> topics);
   Task<std::vector<protocol::SyncGroupRequest::SyncGroupRequestAssignment>> assign();
 
@@ -115,8 +123,13 @@ class GroupMember {
   std::string leader_id_;
   bool skips_assignment_ = false;
   bool must_rejoin_ = false;
+  bool wants_rebalance_ = false;
+  bool may_inherit_ = false;  // the assignment may be that of an earlier process of a static member
+  bool has_missing_ = false;
+  std::string basis_;
+  std::optional<Assignor> selected_;
   std::vector<protocol::JoinGroupResponse::JoinGroupResponseMember> members_;  // of the leader
-  std::map<std::string, int> partition_counts_;  // by topic, as the leader has assigned them
+  std::map<std::string, int> partition_counts_;  // by topic, as first seen in this generation
   std::vector<TopicPartition> assignment_;
   std::vector<TopicPartition> owned_;
 };

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "protocol/base/uuid.h"
 #include "protocol/topic_partition.h"
 
 namespace fencepost::client {
@@ -26,6 +27,7 @@ struct CommittedOffset {
   std::int64_t offset = 0;
   std::int32_t leader_epoch = -1;
   [[no_unique_address]] std::string metadata = {};
+  Uuid topic_id = {};  // of the topic that it was read from; zero: whichever has the name
   bool operator==(const CommittedOffset&) const = default;
 };
 

@@ -57,7 +57,7 @@ Task<protocol::OffsetCommitResponse> GroupMember::offset_commit(
   request.group_instance_id = shown.group_instance_id;
   for (const CommittedOffset& it : offsets) {
     auto& topic = entry_of(request.topics, it.partition.topic);
-    topic.topic_id = cluster_->topic_id(it.partition.topic);
+    topic.topic_id = it.topic_id.is_zero() ? cluster_->topic_id(topic.name) : it.topic_id;
     if (topic.topic_id.is_zero())
       options.version_max = limit_version(options.version_max, offset_commit_before_topic_ids);
     auto& partition = topic.partitions.emplace_back();

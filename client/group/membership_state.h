@@ -11,6 +11,7 @@
 
 #include "client/group_membership.h"
 #include "client/network/event.h"
+#include "client/routing/retry.h"
 
 namespace fencepost::client {
 
@@ -30,7 +31,7 @@ struct MembershipState {
   GroupMember member;  // of the classic protocols
   GroupMetadata shown;
   std::vector<TopicPartition> owned;
-  std::unique_ptr<Event> stopping;  // made when run() begins: only then is there an executor
+  std::unique_ptr<Event> woken;  // made when run() begins: only then is there an executor
   bool is_stopping = false;
   bool is_in_join_round = false;  // waiting for others, perhaps for long
   bool fresh_lookup = false;      // the last answer was none of the coordinator's
@@ -40,13 +41,39 @@ struct MembershipState {
   std::map<TopicPartition, std::int32_t> granted;
   std::int32_t newest_generation = unknown_generation;
   Instant polled_at{};
-  Instant asked_at{};  // when the last request to the coordinator began
-  std::optional<Instant> failing_since;
+  Instant asked_at{};              // when the last request to the coordinator began
+  Instant confirmed_at{};          // the same, of the last one that kept the session alive
+  std::optional<Backoff> backoff;  // while requests keep failing
+  protocol::ErrorCode refusal = protocol::ErrorCode::none;
+  bool is_lost = false;  // and on_lost has not been called yet
+  // Of a stall of the application.
+  std::optional<Instant> last_poll_before_stall;
+  bool must_leave = false;
+  std::function<asio::awaitable<bool>()> send_leave;  // true: the coordinator asks for a retry
 
-  // Record a request that will be retried, and warn if the failures last.
-  void note_failure(const std::string& step, const Error& error);
-  void note_failure(const std::string& step, protocol::ErrorCode code);
+  // The options of the next request to the coordinator.
+  CallOptions next_call();
+  // The same, with a timeout that leaves time to find a new coordinator.
+  CallOptions next_heartbeat();
+  // The brokers set the session timeout of the consumer protocol, and tell only the interval.
+  Duration session_timeout() const {
+    const bool is_known = options.protocol != GroupProtocol::consumer;
+    return std::max(options.member.session_timeout,
+                    is_known ? Duration() : 3 * options.heartbeat_interval);
+  }
+  void note_success() {
+    confirmed_at = asked_at;
+    backoff.reset();
+  }
+  void note_loss() {
+    is_lost = true;
+    show_nothing();
+  }
+  void look_for_stall();
 
+  // Record a failed request, and warn if the failures last. Error if it ends the membership.
+  Result<void> note_failure(const std::string& step, const Error& error);
+  Result<void> note_failure(const std::string& step, protocol::ErrorCode code, bool may_pass);
   // Records the assignment of a generation.
   void grant(const std::string& member_id, std::int32_t generation,
              const std::vector<TopicPartition>& assignment);
@@ -59,7 +86,7 @@ struct MembershipState {
 
   void stop() {
     is_stopping = true;
-    if (stopping != nullptr) stopping->set();
+    if (woken != nullptr) woken->set();
   }
   void note_answer(protocol::ErrorCode code) {
     fresh_lookup = protocol::reaction_of(code) == protocol::Reaction::find_coordinator;
@@ -85,19 +112,16 @@ asio::awaitable<void> run_with_heartbeats(MembershipPointer state,
 // failure, and its end.
 asio::awaitable<void> call_back(MembershipPointer state, PartitionsCallback callback,
                                 std::vector<TopicPartition> partitions, KeepAlive keep_alive);
-// Sleeps, and goes on sleeping while poll() is overdue, but not past stop().
-asio::awaitable<void> pause(MembershipPointer state, Duration duration);
-// Everything owned is another's: on_lost, without heartbeats.
-asio::awaitable<void> lose_all(MembershipPointer state);
+// Sleeps until the next heartbeat or retry is due, the application stalls, or stop().
+asio::awaitable<void> pause(MembershipPointer state);
+// Leaves after a stall, calls on_lost after a loss, and waits while poll() is overdue.
+asio::awaitable<void> settle_losses(MembershipPointer state);
+// Tells the coordinator, with a few retries if it has moved.
+asio::awaitable<void> leave_group(MembershipPointer state);
 
 // `from` without `taken`, in its order.
 std::vector<TopicPartition> without(std::vector<TopicPartition> from,
                                     const std::vector<TopicPartition>& taken);
-// Whether the same request may succeed later. Kafka's own list lacks some codes of a restart.
-bool is_worth_retrying(protocol::ErrorCode code);
-// Why the membership ends.
-Error refusal(const MembershipState& state, const std::string& step, protocol::ErrorCode code);
-
 Task<void> run_classic(MembershipPointer state);
 Task<void> run_consumer(MembershipPointer state);
 

@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "protocol/base/check.h"
+#include "protocol/base/digest.h"
 #include "protocol/codec.h"
 #include "protocol/records/consumer_protocol.h"
 
@@ -17,6 +18,7 @@ using protocol::ConsumerProtocolSubscription;
 
 constexpr int consumer_protocol_version = 3;
 constexpr std::string_view rejoin_user_data = "fencepost.rejoin";
+constexpr std::string_view basis_prefix = "fencepost.basis.";
 
 template <class Message>
 SharedBytes encode(const Message& message) {
@@ -114,8 +116,10 @@ Result<Subscriber> decode_subscription(const SharedBytes& bytes) {
   return subscriber;
 }
 
-SharedBytes encode_assignment(const std::vector<TopicPartition>& partitions, bool asks_to_rejoin) {
+SharedBytes encode_assignment(const std::vector<TopicPartition>& partitions, bool asks_to_rejoin,
+                              const std::string& basis) {
   ConsumerProtocolAssignment assignment;
+  if (!basis.empty()) assignment.user_data = SharedBytes::copy_of(basis);
   if (asks_to_rejoin) assignment.user_data = SharedBytes::copy_of(rejoin_user_data);
   append_by_topic(partitions, &assignment.assigned_partitions);
   return encode(assignment);
@@ -124,6 +128,23 @@ SharedBytes encode_assignment(const std::vector<TopicPartition>& partitions, boo
 bool assignment_asks_to_rejoin(const SharedBytes& bytes) {
   const Result<ConsumerProtocolAssignment> assignment = decode<ConsumerProtocolAssignment>(bytes);
   return assignment && assignment->user_data && assignment->user_data->text() == rejoin_user_data;
+}
+
+std::string basis_of(std::vector<std::string> topics,
+                     const std::map<std::string, int>& partition_counts) {
+  std::ranges::sort(topics);
+  Digest digest;
+  for (const std::string& topic : topics) {
+    digest.add(topic);
+    digest.add(partition_counts.at(topic));
+  }
+  return std::string(basis_prefix) + std::to_string(digest.value());
+}
+
+std::string basis_in(const SharedBytes& assignment) {
+  const Result<ConsumerProtocolAssignment> decoded = decode<ConsumerProtocolAssignment>(assignment);
+  const std::string_view data = decoded && decoded->user_data ? decoded->user_data->text() : "";
+  return std::string(data.starts_with(basis_prefix) ? data : "");
 }
 
 Result<std::vector<TopicPartition>> decode_assignment(const SharedBytes& bytes) {

@@ -33,10 +33,16 @@ SharedBytes encode_subscription(const std::vector<std::string>& topics,
                                 std::int32_t generation = -1);
 // What a member subscribes to and owns; who it is comes from elsewhere.
 Result<Subscriber> decode_subscription(const SharedBytes& bytes);
-// `asks_to_rejoin` goes into the user data, which other clients' members ignore.
+// `asks_to_rejoin`, or else `basis`, goes into the user data, which other clients' members ignore.
 SharedBytes encode_assignment(const std::vector<TopicPartition>& partitions,
-                              bool asks_to_rejoin = false);
+                              bool asks_to_rejoin = false, const std::string& basis = {});
 bool assignment_asks_to_rejoin(const SharedBytes& bytes);
+// A digest of a member's topics and their partition counts. A static member that restarts gets its
+// old assignment without a rebalance (KIP-345), and sees by this whether that still fits.
+std::string basis_of(std::vector<std::string> topics,
+                     const std::map<std::string, int>& partition_counts);
+// Empty if the assignment has none, as from another client's leader.
+std::string basis_in(const SharedBytes& assignment);
 // No bytes are an empty assignment.
 Result<std::vector<TopicPartition>> decode_assignment(const SharedBytes& bytes);
 

@@ -14,9 +14,7 @@
 #include "client/network/event.h"
 #include "client/network/login.h"
 #include "client/network/protocol_advice.h"
-#include "client/version.h"
 #include "protocol/base/check.h"
-#include "protocol/messages/api_versions.h"
 #include "protocol/messages/headers.h"
 
 namespace fencepost::client {
@@ -24,9 +22,7 @@ namespace fencepost::client {
 namespace {
 
 using protocol::ApiKey;
-using protocol::ErrorCode;
 
-constexpr int api_versions_first_try = 4;
 // That of Kafka 2.0. Before, a broker itself waited before it answered (KIP-219).
 constexpr int produce_first_with_waiting_clients = 6;
 // Behind more requests than this, the wait for its turn does not count against a request's timeout.
@@ -103,6 +99,10 @@ struct Connection::State {
   Result<void> enqueue(std::shared_ptr<Exchange> exchange, Frame body);
   Result<void> take_answer(SharedBytes frame);
   void end(const std::string& reason);
+  Error unsent(ApiKey key, int version, const std::string& why) const {
+    return {ErrorKind::closed,
+            request_name(key, version) + " was not sent to " + address + ": " + why};
+  }
 };
 
 // Puts the header in front of the body and the request in the queue of the writer.
@@ -163,8 +163,7 @@ void Connection::State::end(const std::string& reason) {
         Error{ErrorKind::unknown_outcome, request_name(exchange->key, exchange->version) + " to " +
                                               address + " got no response: " + reason});
   for (const auto& exchange : std::exchange(outgoing, {}))
-    exchange->finish(Error{ErrorKind::closed, request_name(exchange->key, exchange->version) +
-                                                  " was not sent to " + address + ": " + reason});
+    exchange->finish(unsent(exchange->key, exchange->version, reason));
   work.set();
 }
 
@@ -229,7 +228,8 @@ asio::awaitable<void> read_answers(std::shared_ptr<State> state) {
     Result<SharedBytes> frame = co_await state->channel->receive();
     if (!frame) {
       state->is_untrusted = frame.error().kind == ErrorKind::untrusted;
-      const bool is_stranger = !state->has_answered && !state->in_flight.empty() &&
+      const bool is_stranger = !state->has_answered && !state->options.has_reached_cluster &&
+                               !state->in_flight.empty() &&
                                may_be_first_contact(state->in_flight.front()->key);
       state->end(frame.error().text + std::string(is_stranger ? protocol_advice : ""));
       break;
@@ -339,53 +339,12 @@ std::shared_ptr<Connection> Connection::copy_to(Transport& transport, Clock& clo
   return copy;
 }
 
-Task<void> Connection::negotiate() {
-  int version = api_versions_first_try;
-  while (true) {
-    protocol::ApiVersionsRequest request;
-    request.client_software_name = "fencepost";
-    request.client_software_version = software_version;
-    Result<Frame> body = protocol::Codec<protocol::ApiVersionsRequest>::encode(request, version);
-    if (!body) co_return body.error();
-    Result<SharedBytes> answer =
-        co_await exchange(ApiKey::api_versions, version, std::move(body).value(), CallOptions());
-    if (!answer) co_return answer.error();
-    // A broker that does not know the version answers in version 0. The error code comes first in
-    // every version.
-    protocol::Reader reader(answer.value());
-    const bool is_refused =
-        static_cast<ErrorCode>(reader.int16()) == ErrorCode::unsupported_version;
-    Result<protocol::ApiVersionsResponse> response =
-        protocol::Codec<protocol::ApiVersionsResponse>::decode(answer.value(),
-                                                               is_refused ? 0 : version);
-    if (!response) co_return refuse_answer(ApiKey::api_versions, version, response.error());
-    Offer offer;
-    for (const auto& api : response->api_keys)
-      offer.versions[api.api_key] = protocol::between(api.min_version, api.max_version);
-    for (const auto& feature : response->finalized_features)
-      offer.features[feature.name] = feature.max_version_level;
-    offer.features_epoch = response->finalized_features_epoch;
-    offer_ = std::make_shared<const Offer>(std::move(offer));
-    if (is_refused) {
-      if (version == 0)
-        co_return Error{ErrorKind::unsupported_version, "the broker refuses ApiVersions v0"};
-      version = std::clamp(versions_of(ApiKey::api_versions).last, 0, version - 1);
-      continue;
-    }
-    if (response->error_code != ErrorCode::none)
-      co_return Error{ErrorKind::cannot_connect,
-                      "ApiVersions failed with " + to_string(response->error_code)};
-    hold_back(milliseconds(response->throttle_time_ms));
-    co_return Result<void>();
-  }
-}
-
 Task<SharedBytes> Connection::exchange(ApiKey key, int version, Frame body, CallOptions options) {
   // Whoever let go of the connection may still have its coroutines run.
   const std::shared_ptr<State> state = state_;
-  if (!state->is_open)
-    co_return Error{ErrorKind::closed, request_name(key, version) + " was not sent to " +
-                                           state->address + ": the connection is closed"};
+  if (state->clock.now() > options.deadline)
+    co_return state->unsent(key, version, "its time is over");
+  if (!state->is_open) co_return state->unsent(key, version, "the connection is closed");
   auto waiting =
       std::make_shared<Exchange>(state->executor, state->next_correlation_id++, key, version);
   const Duration timeout = options.timeout.value_or(state->options.request_timeout);
@@ -406,9 +365,7 @@ Task<SharedBytes> Connection::exchange(ApiKey key, int version, Frame body, Call
 
 Task<void> Connection::send_only(ApiKey key, int version, Frame body) {
   const std::shared_ptr<State> state = state_;
-  if (!state->is_open)
-    co_return Error{ErrorKind::closed, request_name(key, version) + " was not sent to " +
-                                           state->address + ": the connection is closed"};
+  if (!state->is_open) co_return state->unsent(key, version, "the connection is closed");
   auto waiting =
       std::make_shared<Exchange>(state->executor, state->next_correlation_id++, key, version);
   waiting->is_answered = false;
@@ -444,36 +401,6 @@ Error Connection::refuse_answer(ApiKey key, int version, const Error& error) {
   return refusal;
 }
 
-Result<int> Connection::choose_version(ApiKey key, std::optional<int> version_max) const {
-  const protocol::Api* api = protocol::find_api(key);
-  CHECK(api != nullptr);
-  const protocol::Versions ours = api->versions();
-  const protocol::Versions theirs = versions_of(key);
-  const int stable_last = ours.last - (api->request.info->is_latest_unstable ? 1 : 0);
-  const int cap = version_max.has_value() ? std::min(*version_max, ours.last) : stable_last;
-  const int version = std::min(cap, theirs.last);
-  if (version >= std::max(ours.first, theirs.first)) return version;
-  std::string text = std::string(api->name) + ": ";
-  if (theirs.is_empty()) {
-    text += address() + " does not offer it";
-  } else {
-    text += address() + " offers versions " + std::to_string(theirs.first) + " to " +
-            std::to_string(theirs.last) + ", this client " + std::to_string(ours.first) + " to " +
-            std::to_string(cap);
-  }
-  return Error{ErrorKind::unsupported_version, text};
-}
-
-protocol::Versions Connection::versions_of(ApiKey key) const {
-  const auto found = offer_->versions.find(static_cast<std::int16_t>(key));
-  return found == offer_->versions.end() ? protocol::no_versions : found->second;
-}
-
-int Connection::feature_level(const std::string& name) const {
-  const auto found = offer_->features.find(name);
-  return found == offer_->features.end() ? 0 : found->second;
-}
-
 const std::string& Connection::address() const {
   return state_->address;
 }
@@ -483,7 +410,12 @@ bool Connection::is_open() const {
 bool Connection::is_idle() const {
   return state_->outgoing.empty() && state_->in_flight.empty();
 }
+Duration Connection::longest_wait() const {
+  return state_->in_flight.empty() ? Duration() : state_->clock.now() - state_->in_flight[0]->begun;
+}
+
 void Connection::close() {
+  state_->on_throttle = nullptr;
   state_->end("closed by the client");
 }
 void Connection::set_throttle_handler(std::function<void(Duration)> handler) {

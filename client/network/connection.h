@@ -25,8 +25,9 @@ struct ConnectionOptions {
       std::nullopt;  // nothing: the broker asks for no user
   // connections.max.idle.ms: a connection without a request for this long is closed.
   std::optional<Duration> idle_max = std::nullopt;
-  bool enables_keepalive = false;  // socket.keepalive.enable
-  bool checks_cluster_id = true;   // metadata.cluster.check.enable; see ClusterClient
+  bool enables_keepalive = false;    // socket.keepalive.enable
+  bool checks_cluster_id = true;     // metadata.cluster.check.enable; see ClusterClient
+  bool has_reached_cluster = false;  // so errors do not blame security.protocol
 };
 
 // A wait that another coroutine can end early. The waiter stores the function that ends it.
@@ -36,8 +37,9 @@ using Interruption = std::shared_ptr<std::function<void()>>;
 struct CallOptions {
   std::optional<int> version_max = std::nullopt;   // no higher than this; a version both sides know
   std::optional<Duration> timeout = std::nullopt;  // instead of the connection's request_timeout
-  bool fresh_lookup = false;    // ask for the leader or coordinator again (used when routing)
-  bool own_connection = false;  // on a connection of its own: nothing waits behind it
+  bool fresh_lookup = false;          // ask for the leader or coordinator again (used when routing)
+  bool own_connection = false;        // on a connection of its own: nothing waits behind it
+  Instant deadline = Instant::max();  // lookups end then, and the request is not sent later
 };
 
 // Every call ends with an answer or one of these errors:
@@ -108,6 +110,8 @@ class Connection {
   bool is_open() const;
   // No request waits for its turn or its answer.
   bool is_idle() const;
+  // Of the requests that have no response yet.
+  Duration longest_wait() const;
   void close();
   // Calls the handler with the throttle time of every response that has one.
   void set_throttle_handler(std::function<void(Duration)> handler);

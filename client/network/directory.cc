@@ -34,6 +34,14 @@ std::shared_ptr<ClusterIdentity> Directory::identity_of(const std::vector<Addres
   return identity;
 }
 
+bool Directory::knows_cluster() const {
+  const std::lock_guard lock(mutex_);
+  return std::ranges::any_of(identities_, [](const auto& it) {
+    const std::shared_ptr<ClusterIdentity> identity = it.second.lock();
+    return identity != nullptr && identity->is_known();
+  });
+}
+
 std::vector<std::string> Directory::note_lookup(const Address& server,
                                                 std::vector<std::string> found) {
   const std::lock_guard lock(mutex_);

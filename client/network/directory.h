@@ -33,6 +33,8 @@ class Directory {
   // parts of one application agree on their cluster.
   std::shared_ptr<ClusterIdentity> identity_of(const std::vector<Address>& bootstrap);
 
+  // Whether a client has reached its cluster, so that the security settings are right.
+  [[nodiscard]] bool knows_cluster() const;
   // Records the IP addresses that a lookup has returned. Returns them with the preferred one first.
   std::vector<std::string> note_lookup(const Address& server, std::vector<std::string> found);
   // The result of the last note_lookup(); empty without one.

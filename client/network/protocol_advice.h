@@ -12,11 +12,4 @@ namespace fencepost::client {
 inline constexpr std::string_view protocol_advice =
     "; if the broker is running, check security.protocol";
 
-// For a client whose settings have already worked with this cluster.
-inline Error without_protocol_advice(Error error) {
-  if (error.text.ends_with(protocol_advice))
-    error.text.resize(error.text.size() - protocol_advice.size());
-  return error;
-}
-
 }  // namespace fencepost::client

@@ -21,9 +21,8 @@ std::size_t size_of(const protocol::NewRecord& record) {
   return bytes;
 }
 
-std::vector<ProduceBatch> halves_of(const ProduceBatch& batch) {
+std::vector<ProduceBatch> pieces_of(const ProduceBatch& batch, const std::set<std::int64_t>& cuts) {
   const Result<protocol::RecordBatchView> view = protocol::RecordBatchView::open(batch.encoded);
-  if (!view || view->header().record_count < 2) return {};
   const Result<std::vector<protocol::Record>> records = view->records();
   if (!records) return {};
   const protocol::RecordBatchHeader& header = view->header();
@@ -33,26 +32,38 @@ std::vector<ProduceBatch> halves_of(const ProduceBatch& batch) {
   options.producer_epoch = header.producer_epoch;
   options.base_sequence = header.base_sequence;
   options.is_transactional = header.is_transactional();
-  std::vector<ProduceBatch> halves(2);
-  for (std::size_t i = 0; i < records->size(); ++i) {
-    const protocol::Record& record = (*records)[i];
+  std::vector<ProduceBatch> pieces;
+  for (std::int64_t index = 0; const protocol::Record& record : *records) {
+    if (index == 0 || cuts.contains(index))
+      pieces.emplace_back().first_index = batch.first_index + index;
     const protocol::NewRecord again{record.timestamp, record.key, record.value, record.headers};
-    ProduceBatch& half = halves[i < records->size() / 2 ? 0 : 1];
-    half.records.append(again);
-    half.bytes += size_of(again);
+    pieces.back().records.append(again);
+    pieces.back().bytes += size_of(again);
+    ++index;
   }
-  halves[0].first_index = batch.first_index;
-  halves[1].first_index = batch.first_index + halves[0].records.record_count();
-  for (ProduceBatch& half : halves) {
-    const std::int32_t count = half.records.record_count();
-    half.encoded = std::move(half.records).finish(options);
-    half.is_numbered = true;
-    half.backoff = batch.backoff;
-    half.is_in_doubt = batch.is_in_doubt;
-    half.receipt = batch.receipt;
+  for (ProduceBatch& piece : pieces) {
+    const std::int32_t count = piece.records.record_count();
+    piece.encoded = std::move(piece.records).finish(options);
+    piece.serial = batch.serial;
+    piece.begun_at = batch.begun_at;
+    piece.is_numbered = true;
+    piece.backoff = batch.backoff;
+    piece.is_in_doubt = batch.is_in_doubt;
+    piece.receipt = batch.receipt;
     options.base_sequence = advance_sequence(options.base_sequence, count);
   }
-  return halves;
+  return pieces;
+}
+
+SharedBytes renumbered(const SharedBytes& batch, ProducerIdentity identity,
+                       std::int32_t base_sequence) {
+  namespace layout = protocol::batch_layout;
+  ByteVector bytes(batch.view().begin(), batch.view().end());
+  layout::put(bytes, layout::producer_id_at, identity.id);
+  layout::put(bytes, layout::producer_epoch_at, identity.epoch);
+  layout::put(bytes, layout::base_sequence_at, base_sequence);
+  layout::put(bytes, layout::crc_at, layout::crc_of(bytes));
+  return SharedBytes(std::move(bytes));
 }
 
 std::vector<RefusedRecord> refused_records_of(const ProduceBatch& batch,

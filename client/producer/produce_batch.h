@@ -9,8 +9,11 @@
 #include <optional>
 #include <vector>
 
+#include <map>
+#include <set>
 #include "client/producer/producer_outcome.h"
 #include "client/routing/retry.h"
+#include "client/transactional_session.h"
 #include "protocol/messages/produce.h"
 #include "protocol/records/record_batch_builder.h"
 
@@ -19,7 +22,6 @@ namespace fencepost::client {
 // What became of the records of a batch. A batch that was split ends in several parts.
 struct BatchReceipt {
   struct Part {
-    std::int64_t first_index = 0;
     std::int32_t record_count = 0;
     std::int64_t base_offset = -1;                   // -1: given up, or a duplicate without offset
     std::shared_ptr<const ProducerOutcome> failure;  // null: acknowledged
@@ -27,13 +29,15 @@ struct BatchReceipt {
   };
   TopicPartition partition;
   bool is_transactional = false;
-  std::vector<Part> parts;
+  std::map<std::int64_t, Part> parts;  // by the index of their first record
 };
 
 struct ProduceBatch {
   protocol::RecordBatchBuilder records;
   std::size_t bytes = 0;         // of the records, by size_of()
   std::int64_t first_index = 0;  // of its first record, as RefusedRecord::index
+  std::uint64_t serial = 0;      // counts the batches of a producer; pieces keep it
+  Instant begun_at{};
   bool is_numbered = false;
   bool is_in_flight = false;
   bool is_lingering = false;              // it waits for more records
@@ -46,9 +50,11 @@ struct ProduceBatch {
 // What the record takes in a batch, at most and uncompressed.
 std::size_t size_of(const protocol::NewRecord& record);
 
-// Two batches for one that is encoded and was refused as too large: the same records with the same
-// sequences. Empty when it has only one record.
-std::vector<ProduceBatch> halves_of(const ProduceBatch& batch);
+// Cuts an encoded batch in front of these records, counted from 0. The pieces keep their sequences.
+std::vector<ProduceBatch> pieces_of(const ProduceBatch& batch, const std::set<std::int64_t>& cuts);
+// A copy of an encoded batch with another identity and sequence.
+SharedBytes renumbered(const SharedBytes& batch, ProducerIdentity identity,
+                       std::int32_t base_sequence);
 
 using ProduceAnswer = protocol::ProduceResponse::PartitionProduceResponse;
 

@@ -11,8 +11,8 @@ namespace {
 using protocol::ErrorCode;
 
 // The error that says why, and the partition; that others were not attempted does not.
-ErrorCode cause_of(const protocol::AddPartitionsToTxnResponse& response,
-                   TopicPartition* partition) {
+ErrorCode refusal_in(const protocol::AddPartitionsToTxnResponse& response,
+                     TopicPartition* partition) {
   for (const auto& topic : response.results_by_topic_v3_and_below)
     for (const auto& it : topic.results_by_partition) {
       *partition = TopicPartition{topic.name, it.partition_index};
@@ -45,15 +45,19 @@ asio::awaitable<void> ProducePipeline::take_identity(std::shared_ptr<ProducePipe
     return self->session_->init_producer_id(std::chrono::minutes(1));
   };
   RetryPolicy policy = self->retry_policy();
-  policy.should_stop = [self] { return self->failure_.has_value(); };
+  policy.should_stop = [self] { return self->unsettled_.empty(); };
   policy.on_lasting_failure = warn_of_retries(self->cluster_, "InitProducerId", "a producer");
-  Result<protocol::InitProducerIdResponse> response = co_await run_with_retries(
-      self->cluster_.clock(), policy, self->options_.seed + ++self->draws_, attempt);
+  Result<protocol::InitProducerIdResponse> response =
+      co_await run_with_retries(self->cluster_.clock(), policy, self->cluster_.seed(), attempt);
   const std::string step = "InitProducerId";
   ProducerOutcome outcome = response.ok() ? outcome_of(step, first_error(*response))
                                           : outcome_of(step, response.error(), false);
+  const Instant again = self->new_backoff().next(self->cluster_.clock().now());
+  if (outcome.verdict == Verdict::abort)
+    co_await wait_until(self->shutting_down_, self->cluster_.clock(), again);
   self->is_asking_ = false;
-  if (!outcome.ok()) self->fail(std::move(outcome));
+  const bool is_final = outcome.verdict != Verdict::abort || !self->options_.batch_age_max;
+  if (!outcome.ok() && is_final && !self->unsettled_.empty()) self->fail(outcome);
   self->pump();
 }
 
@@ -107,7 +111,7 @@ asio::awaitable<void> ProducePipeline::add_partitions(std::shared_ptr<ProducePip
     Result<protocol::AddPartitionsToTxnResponse> response =
         co_await self->session_->add_partitions_to_txn(std::move(wanted), overrides);
     TopicPartition refused = partitions.front();
-    const ErrorCode code = response.ok() ? cause_of(*response, &refused) : ErrorCode::none;
+    const ErrorCode code = response.ok() ? refusal_in(*response, &refused) : ErrorCode::none;
     if (response.ok() && code == ErrorCode::none) {
       for (const TopicPartition& partition : partitions)
         self->queues_.at(partition)->is_added = true;
@@ -127,7 +131,7 @@ asio::awaitable<void> ProducePipeline::add_partitions(std::shared_ptr<ProducePip
     co_await self->cluster_.clock().sleep_until(*again);
   }
   self->is_adding_ = false;
-  if (refusal.has_value()) self->fail(std::move(*refusal));
+  if (refusal.has_value()) self->fail(*refusal);
   self->changed_.set();
   self->pump();
 }

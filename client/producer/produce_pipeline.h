@@ -29,6 +29,10 @@ struct PipelineOptions {
   Duration delivery_timeout = std::chrono::minutes(2);  // from the first sending of a batch
   std::uint64_t seed = 0;                               // of the jitter
   Duration linger{};  // how long a batch that is not full waits for records, unless it is flushed
+  // Limits the time from a batch's first record to its result, also while it waits for a leader, a
+  // quota or a response (KIP-91).
+  std::optional<Duration> batch_age_max = std::nullopt;
+  std::size_t request_bytes_max = 8'000'000;  // only a single batch may exceed it
 };
 
 // All its coroutines hold it by shared_ptr; the session's cluster must outlive them: shut_down()
@@ -45,11 +49,11 @@ class ProducePipeline : public std::enable_shared_from_this<ProducePipeline> {
   // The coordinator has let this transaction begin: no more reason to wait for the last one.
   void open_gate();
 
-  // Queues a record; it is sent when the caller lets go of the executor. After a failure it is
-  // given up like the others.
+  // Queues a record; it is sent when the caller lets go of the executor. After a failure in a
+  // transaction it is given up like the others.
   void append(const TopicPartition& partition, protocol::NewRecord record);
   // The same, but leaves the record to the caller, with its timestamp set. Returns the batch that
-  // now ends with it; null after a failure.
+  // now ends with it; null if it is given up.
   ProduceBatch* enqueue(const TopicPartition& partition, protocol::NewRecord& record);
   // Lets the batches go that wait for more records.
   void end_linger();
@@ -61,7 +65,7 @@ class ProducePipeline : public std::enable_shared_from_this<ProducePipeline> {
   // Waits until no more than so many bytes are neither acknowledged nor refused, and lets a batch
   // that has become full go out while the next one is made. The failure when there is one.
   asio::awaitable<ProducerOutcome> wait_for_room(std::size_t buffered_bytes_max);
-  // Waits until every batch is acknowledged, or one has finally failed: then all are given up.
+  // Waits until every batch has its result. In a transaction, a failure gives up all of them.
   asio::awaitable<ProducerOutcome> flush();
   // Drops what was not sent and waits for what was: afterwards no batch of ours is on its way,
   // except one whose answer never came.
@@ -70,6 +74,13 @@ class ProducePipeline : public std::enable_shared_from_this<ProducePipeline> {
   asio::awaitable<void> shut_down();
 
   const std::optional<ProducerOutcome>& failure() const { return failure_; }
+  // Without a transaction: the first failure since the last call.
+  std::optional<ProducerOutcome> take_failure() { return std::exchange(failure_, std::nullopt); }
+  // Whether all batches have their result that existed when mark() returned this.
+  std::uint64_t mark() const { return last_serial_; }
+  bool is_settled(std::uint64_t mark) const {
+    return unsettled_.empty() || unsettled_.begin()->first > mark;
+  }
   // The base offset of the batch that the partition's leader acknowledged last; -1 without one.
   std::int64_t acknowledged_offset(const TopicPartition& partition) const;
   // Whether something has reached, or may have reached, a broker since begin_transaction().
@@ -79,15 +90,28 @@ class ProducePipeline : public std::enable_shared_from_this<ProducePipeline> {
   bool needs_new_epoch() const { return needs_new_epoch_; }
   // Whether a Produce of this epoch got no response, and may still reach its leader.
   bool may_write_late() const { return may_write_late_; }
-  void begin_epoch() { needs_new_epoch_ = may_write_late_ = false; }
+  void begin_epoch();
 
  private:
   using Batch = ProduceBatch;
+  // Whether a batch that was given up has left a gap in its partition's sequences.
+  enum class Gap { none, possible, certain };
+
+  // Without a transaction, each partition has an epoch of its own, as the brokers allow (KIP-360).
+  // A failure then renumbers the batches of one partition, and does not concern the others.
+  struct Numbering {
+    ProducerIdentity identity;
+    std::int32_t next_sequence = 0;
+    Gap gap = Gap::none;
+  };
+
   struct Queue {
     TopicPartition partition;
     std::deque<std::shared_ptr<Batch>> batches;  // in the order of their sequences
     std::size_t batch_bytes_max = 0;  // less than the options' once the topic takes no more
+    Numbering numbering;
     std::shared_ptr<Connection> leader;
+    std::int32_t leader_epoch = -1;
     bool is_looking = false;          // for the leader
     bool needs_fresh_lookup = false;  // and not from memory
     bool is_added = false;            // by AddPartitionsToTxn
@@ -96,6 +120,7 @@ class ProducePipeline : public std::enable_shared_from_this<ProducePipeline> {
     int in_flight = 0;
     Instant not_before{};
     std::int64_t acknowledged_offset = -1;
+    std::uint64_t acknowledged_serial = 0;
     std::int64_t appended = 0;  // records since begin_transaction()
   };
 
@@ -109,6 +134,7 @@ class ProducePipeline : public std::enable_shared_from_this<ProducePipeline> {
   struct Request {
     std::shared_ptr<Connection> leader;
     std::vector<std::pair<Queue*, std::shared_ptr<Batch>>> parts;
+    std::vector<EncodedBatch> encoded;
     std::size_t bytes = 0;
     bool begins = false;
   };
@@ -122,26 +148,36 @@ class ProducePipeline : public std::enable_shared_from_this<ProducePipeline> {
   void pump();
   bool plan_round(Plans* plans);
   std::shared_ptr<Batch> sendable(const Queue& queue) const;
-  EncodedBatch encode(const Queue& queue, Batch& batch);
+  EncodedBatch encode(Queue& queue, Batch& batch);
   bool passes_gate();
   void add_missing_partitions();
-  void settle(Queue& queue, const std::shared_ptr<Batch>& batch, const ProduceAnswer& answer);
+  void settle(Queue& queue, const std::shared_ptr<Batch>& batch, const ProduceAnswer& answer,
+              bool knows_new_leader);
   void settle(Queue& queue, const std::shared_ptr<Batch>& batch, const Error& error);
-  // False when there is nothing to split.
-  bool split(Queue& queue, const std::shared_ptr<Batch>& batch);
+  void take_response(const Request& request, const Result<protocol::ProduceResponse>& response);
+  void refuse(Queue& queue, const std::shared_ptr<Batch>& batch, const ProduceAnswer& answer);
+  // Replaces the batch by its pieces, and returns them.
+  std::vector<std::shared_ptr<Batch>> split(Queue& queue, const std::shared_ptr<Batch>& batch,
+                                            const std::set<std::int64_t>& cuts);
+  // Fails the batch, and with it a transaction.
+  void give_up(Queue& queue, const std::shared_ptr<Batch>& batch, const ProducerOutcome& outcome);
+  void note_missing_leader(Queue& queue, const Error& error);
+  void close_gap(Queue& queue);
   void repeat(Queue& queue, bool with_fresh_lookup, Instant again);
   // A null `failure` means that the batch is acknowledged.
   void remove(Queue& queue, const std::shared_ptr<Batch>& batch, std::int64_t base_offset,
               const std::shared_ptr<const ProducerOutcome>& failure);
-  void drop_what_waits();
-  void fail(ProducerOutcome outcome);
+  void drop_what_waits(const std::optional<ProducerOutcome>& reason);
+  void fail(const ProducerOutcome& outcome);
   std::string name_of(const Queue& queue) const;  // of its Produce, as an error tells it
+  std::size_t request_overhead() const;
   RetryPolicy retry_policy() const;
   Backoff new_backoff();
   // Reports a retry, unless the first attempt was only a moment ago.
   void warn_of_retry(const Backoff& backoff, const char* step, const std::string& subject,
                      const std::string& problem);
   bool is_transactional() const { return session_->transactional_id().has_value(); }
+  bool is_halted() const { return failure_ && (is_transactional() || shutting_down_.is_set()); }
 
   static asio::awaitable<void> find_leader(std::shared_ptr<ProducePipeline> self, Queue* queue);
   static asio::awaitable<void> send(std::shared_ptr<ProducePipeline> self, Request request);
@@ -150,6 +186,7 @@ class ProducePipeline : public std::enable_shared_from_this<ProducePipeline> {
   static asio::awaitable<void> take_identity(std::shared_ptr<ProducePipeline> self);
   static asio::awaitable<void> await_markers(std::shared_ptr<ProducePipeline> self);
   static asio::awaitable<void> linger(std::shared_ptr<ProducePipeline> self);
+  static asio::awaitable<void> expire(std::shared_ptr<ProducePipeline> self);
   static asio::awaitable<void> pump_at(std::shared_ptr<ProducePipeline> self, Instant time);
 
   asio::any_io_executor executor_;
@@ -160,13 +197,16 @@ class ProducePipeline : public std::enable_shared_from_this<ProducePipeline> {
   std::map<std::string, Lane> lanes_;  // by leader
   std::optional<ProducerOutcome> failure_;
   Event changed_;
+  Event shutting_down_{executor_};
   std::optional<Event> linger_over_;  // while linger() runs
   std::size_t buffered_bytes_ = 0;
-  std::size_t batches_ = 0;      // neither acknowledged nor refused
-  bool has_full_batch_ = false;  // since the last wait_for_room()
-  int at_work_ = 0;              // requests on their way
-  int running_ = 0;              // coroutines
-  std::uint64_t draws_ = 0;
+  std::multimap<std::uint64_t, Queue*> unsettled_;  // an entry for each batch, by its serial
+  std::uint64_t last_serial_ = 0;
+  std::uint64_t seen_changes_ = 0;  // of the metadata
+  bool has_full_batch_ = false;     // since the last wait_for_room()
+  int at_work_ = 0;                 // requests on their way
+  int running_ = 0;                 // coroutines
+  bool is_expiring_ = false;
   bool is_pump_posted_ = false;
   bool is_adding_ = false;
   bool is_gated_ = false;

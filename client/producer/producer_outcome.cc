@@ -8,37 +8,14 @@ namespace fencepost::client {
 namespace {
 
 using protocol::ErrorCode;
-using protocol::Reaction;
 
 Verdict verdict_of(ErrorCode code) {
-  switch (code) {
-    case ErrorCode::illegal_generation:
-    case ErrorCode::unknown_member_id:
-    case ErrorCode::fenced_instance_id:
-    case ErrorCode::fenced_member_epoch:
-    case ErrorCode::stale_member_epoch:
-    case ErrorCode::group_id_not_found:
-    // Kafka does not class these as retriable, but a rebalance or a restart is all they report.
-    case ErrorCode::rebalance_in_progress:
-    case ErrorCode::broker_not_available:
-      return Verdict::abort;
-    default:
-      break;
-  }
-  switch (protocol::reaction_of(code)) {
-    case Reaction::go_on:
-      return Verdict::done;
-    case Reaction::retry:
-    case Reaction::find_coordinator:
-      return is_missing(code) ? Verdict::refused : Verdict::abort;
-    case Reaction::abort:
-      return Verdict::abort;
-    case Reaction::fenced:
-      return Verdict::fenced;
-    case Reaction::refused:
-      return Verdict::refused;
-  }
-  return Verdict::refused;
+  if (code == ErrorCode::none) return Verdict::done;
+  const Cause cause = cause_of(code);
+  if (needs_repair(cause)) return Verdict::refused;
+  // A fenced member says nothing against its producer.
+  return cause == Cause::fenced && code != ErrorCode::fenced_instance_id ? Verdict::fenced
+                                                                         : Verdict::abort;
 }
 
 }  // namespace
@@ -76,6 +53,13 @@ ProducerOutcome outcome_of(const std::string& step, const Error& error, bool is_
   else
     outcome.verdict = is_retriable(error) ? Verdict::abort : Verdict::refused;
   return outcome;
+}
+
+Problem problem_of(Scope scope, const ProducerOutcome& outcome) {
+  Problem problem{scope, Cause::passing, outcome.text, nullptr, outcome.error_code};
+  if (outcome.verdict == Verdict::refused) problem.cause = Cause::invalid;
+  if (outcome.error_code != ErrorCode::none) problem.cause = cause_of(outcome.error_code);
+  return problem;
 }
 
 Error error_of(const ProducerOutcome& outcome) {

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "client/routing/problem.h"
 #include "protocol/base/result.h"
 #include "protocol/error_code.h"
 #include "protocol/records/record_batch.h"
@@ -56,6 +57,8 @@ ProducerOutcome outcome_of(const std::string& step, protocol::ErrorCode code);
 // The same for no answer. What is not committed yet is as good as aborted, so that only a decision
 // (`is_decision`) can have an unknown outcome.
 ProducerOutcome outcome_of(const std::string& step, const Error& error, bool is_decision);
+// The caller knows whether the write may have happened.
+Problem problem_of(Scope scope, const ProducerOutcome& outcome);
 // For who cannot go on without: refused, or stalled when it may go well later.
 Error error_of(const ProducerOutcome& outcome);
 

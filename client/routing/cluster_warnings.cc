@@ -16,7 +16,13 @@ void ClusterClient::warn(const std::string& kind, std::string text) {
 }
 
 void ClusterClient::warn_if_lasting(Instant since, const std::string& kind, std::string text) {
+  last_failure_ = {clock_.now(), text};
   if (clock_.now() >= since + warning_grace) warn(kind, std::move(text));
+}
+
+std::string ClusterClient::last_failure(Instant since) const {
+  const auto& [time, text] = last_failure_;
+  return time < since || text.empty() ? "" : " (" + text + ")";
 }
 
 void ClusterClient::note_throttling(const std::string& broker, Duration throttle_time) {

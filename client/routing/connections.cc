@@ -5,8 +5,8 @@
 #include "client/cluster_client.h"
 #include "client/network/dialer.h"
 #include "client/network/event.h"
-#include "client/network/protocol_advice.h"
 #include "protocol/base/check.h"
+#include "protocol/base/random.h"
 
 namespace fencepost::client {
 
@@ -26,6 +26,7 @@ struct ClusterClient::Opening {
   explicit Opening(asio::any_io_executor executor) : done(std::move(executor)) {}
   Event done;
   std::optional<Error> failure;
+  std::shared_ptr<Connection> found;  // by a search
 };
 
 // A place for a connection, so that two callers do not open two.
@@ -67,7 +68,8 @@ ClusterClient::ClusterClient(Transport& transport, Clock& clock, std::vector<Add
     : transport_(transport),
       clock_(clock),
       bootstrap_(std::move(bootstrap)),
-      options_(std::move(options)) {
+      options_(std::move(options)),
+      seed_(Random(transport.entropy(), options_.connection.client_id).next()) {
   Directory* directory = transport_.directory();
   if (directory != nullptr && options_.connection.checks_cluster_id)
     identity_ = directory->identity_of(bootstrap_);
@@ -81,9 +83,8 @@ ClusterClient::ClusterClient(const ClusterClient& other, Transport& transport, C
       bootstrap_(other.bootstrap_),
       options_(other.options_),
       identity_(other.identity_),
-      brokers_(other.brokers_),
-      topics_(other.topics_),
-      topic_names_(other.topic_names_),
+      seed_(other.seed_),
+      metadata_(std::make_shared<MetadataCache>(*other.metadata_)),
       coordinators_(other.coordinators_),
       failed_(other.failed_),
       features_epoch_(other.features_epoch_),
@@ -110,8 +111,13 @@ bool ClusterClient::is_idle() const {
   return search_ == nullptr;
 }
 
+bool ClusterClient::has_reached_cluster() const {
+  return !brokers().empty() || (identity_ && identity_->is_known());
+}
+
 void ClusterClient::close() {
   ++closings_;
+  next_round_ = nullptr;
   for (auto& [key, slot] : slots_) slot->close();
   for (const auto& own : own_connections_)
     if (const std::shared_ptr<Connection> connection = own.lock()) connection->close();
@@ -130,12 +136,14 @@ Task<std::shared_ptr<Connection>> ClusterClient::open(std::vector<Address> serve
   const Interruption interruption = new_interruption();
   Result<std::shared_ptr<Connection>> opened = std::shared_ptr<Connection>();
   std::size_t reached = 0;
+  ConnectionOptions options = options_.connection;
+  options.has_reached_cluster = has_reached_cluster();
   if (transport_.directory() == nullptr) {
-    opened = co_await Connection::open_interruptibly(
-        transport_, clock_, servers[0].host, servers[0].port, options_.connection, interruption);
+    opened = co_await Connection::open_interruptibly(transport_, clock_, servers[0].host,
+                                                     servers[0].port, options, interruption);
   } else {
     Result<Dialed> dialed =
-        co_await dial(transport_, clock_, servers, options_.connection, identity_, interruption);
+        co_await dial(transport_, clock_, servers, options, identity_, interruption);
     if (dialed.ok()) {
       opened = std::move(dialed->connection);
       reached = dialed->server;
@@ -146,9 +154,15 @@ Task<std::shared_ptr<Connection>> ClusterClient::open(std::vector<Address> serve
   if (closings != closings_) co_return closed_meanwhile();
   servers.resize(opened.ok() ? reached : servers.size());
   for (const Address& passed_over : servers) try_last(to_string(passed_over));
-  const bool has_reached_cluster = !brokers_.empty() || (identity_ && identity_->is_known());
-  if (!opened && has_reached_cluster) co_return without_protocol_advice(opened.error());
-  if (!opened) co_return opened;
+  if (!opened) {
+    Error error = opened.error();
+    // A broker that has just started may not have loaded the credentials that the others accepted.
+    if (error.kind == ErrorKind::refused && options.has_reached_cluster &&
+        options_.retries_refused_logins)
+      error.kind = ErrorKind::cannot_connect;
+    last_failure_ = {clock_.now(), error.text};
+    co_return error;
+  }
   Connection& broker = *opened.value();
   broker.set_throttle_handler(
       [this, name = broker.address()](Duration time) { note_throttling(name, time); });
@@ -167,10 +181,7 @@ Task<std::shared_ptr<Connection>> ClusterClient::connection_to(Address address, 
                                                                bool is_own) {
   if (is_own) {
     Result<std::shared_ptr<Connection>> own = co_await open(std::vector<Address>(1, address));
-    if (own.ok()) {
-      std::erase_if(own_connections_, [](const auto& it) { return it.expired(); });
-      own_connections_.push_back(own.value());
-    }
+    if (own.ok()) remember_own(*own);
     co_return own;
   }
   std::shared_ptr<Slot>& place = slots_[SlotKey(address, purpose)];
@@ -184,6 +195,7 @@ Task<std::shared_ptr<Connection>> ClusterClient::connection_to(Address address, 
   const auto opening = std::make_shared<Opening>(co_await asio::this_coro::executor);
   slot->opening = opening;
   Result<std::shared_ptr<Connection>> opened = co_await open(std::vector<Address>(1, address));
+  if (slot->connection != nullptr) remember_own(slot->connection);  // a call may still use it
   slot->connection = opened.ok() ? opened.value() : nullptr;
   if (!opened) opening->failure = opened.error();
   slot->opening = nullptr;
@@ -204,35 +216,39 @@ std::vector<Address> ClusterClient::candidates() const {
   };
   for (const auto& [key, slot] : slots_)
     if (key.second == Purpose::data && slot->is_open()) add(key.first);
-  for (const auto& [node, address] : brokers_) add(address);
+  for (const auto& [node, address] : brokers()) add(address);
   for (const Address& address : bootstrap_) add(address);
   std::ranges::stable_sort(known, {}, [this](const Address& it) {
     const auto found = std::ranges::find(failed_, to_string(it));
-    return found == failed_.end() ? 0 : found - failed_.begin() + 1;
+    const auto slot = slots_.find(SlotKey(it, Purpose::data));
+    const bool is_slow = slot != slots_.end() && slot->second->is_open() &&
+                         slot->second->connection->longest_wait() >= slow_response;
+    return std::pair(is_slow || metadata_->has_departed(it, clock_.now()),
+                     found == failed_.end() ? 0 : found - failed_.begin() + 1);
   });
   return known;
 }
 
 Task<std::shared_ptr<Connection>> ClusterClient::broker(std::int32_t broker_id,
                                                         CallOptions options) {
-  const auto known = brokers_.find(broker_id);
-  if (known == brokers_.end())
+  const auto known = brokers().find(broker_id);
+  if (known == brokers().end())
     co_return Error{ErrorKind::cannot_connect,
                     "the cluster has no broker " + std::to_string(broker_id)};
   const Address address = known->second;
   co_return co_await connection_to(address, Purpose::data, options.own_connection);
 }
 
-Task<void> ClusterClient::search_for_broker() {
+Task<std::shared_ptr<Connection>> ClusterClient::search_for_broker() {
+  const std::vector<Address> addresses = candidates();
+  const auto first = slots_.find(SlotKey(addresses.front(), Purpose::data));
+  if (addresses.size() < 2 || (first != slots_.end() && first->second->is_open()))
+    co_return co_await connection_to(addresses.front(), Purpose::data);
   if (const std::shared_ptr<Opening> search = search_) {
     co_await search->done.wait();
     if (search->failure.has_value()) co_return *search->failure;
-    co_return Result<void>();
+    co_return search->found;
   }
-  const std::vector<Address> addresses = candidates();
-  if (addresses.size() < 2) co_return Result<void>();
-  const auto first = slots_.find(SlotKey(addresses.front(), Purpose::data));
-  if (first != slots_.end() && first->second->is_open()) co_return Result<void>();
   const asio::any_io_executor executor = co_await asio::this_coro::executor;
   const auto search = search_ = std::make_shared<Opening>(executor);
   Result<std::shared_ptr<Connection>> opened = co_await open(addresses);
@@ -240,21 +256,29 @@ Task<void> ClusterClient::search_for_broker() {
   search->done.set();
   if (!opened) {
     search->failure = opened.error();
-    co_return opened.error();
+    co_return opened;
   }
   for (const Address& address : addresses) {
     if (to_string(address) != opened.value()->address()) continue;
     std::shared_ptr<Slot>& slot = slots_[SlotKey(address, Purpose::data)];
     if (slot == nullptr) slot = std::make_shared<Slot>();
-    if (!slot->is_open()) slot->connection = opened.value();
+    if (slot->is_open())
+      remember_own(*opened);
+    else
+      slot->connection = *opened;
   }
-  co_return Result<void>();
+  co_return search->found = *opened;
+}
+
+void ClusterClient::remember_own(const std::shared_ptr<Connection>& connection) {
+  std::erase_if(own_connections_, [](const auto& it) { return it.expired(); });
+  own_connections_.push_back(connection);
 }
 
 Task<std::shared_ptr<Connection>> ClusterClient::any_connection(CallOptions options) {
-  if (transport_.directory() != nullptr) {
-    const Result<void> found = co_await search_for_broker();
-    if (!found) co_return found.error();
+  if (transport_.directory() != nullptr && !bootstrap_.empty()) {
+    Result<std::shared_ptr<Connection>> found = co_await search_for_broker();
+    if (!found || !options.own_connection) co_return found;
   }
   Error last{ErrorKind::cannot_connect, "no bootstrap address is given"};
   const std::vector<Address> addresses = candidates();

@@ -1,6 +1,7 @@
 #include "client/routing/explained.h"
 
 #include <string_view>
+#include "client/routing/problem.h"
 
 namespace fencepost::client {
 
@@ -62,15 +63,13 @@ std::string explained(ErrorCode code) {
 }
 
 bool is_missing(ErrorCode code) {
-  return code == ErrorCode::unknown_topic_or_partition || code == ErrorCode::unknown_topic_id;
+  return cause_of(code) == Cause::missing;
 }
 
 Error error_of(const std::string& step, ErrorCode code) {
-  const bool may_pass = protocol::reaction_of(code) == protocol::Reaction::abort ||
-                        code == ErrorCode::broker_not_available ||
-                        (protocol::is_retriable(code) && !is_missing(code));
-  return Error{may_pass ? ErrorKind::stalled : ErrorKind::refused,
-               step + " is answered with " + explained(code)};
+  Problem problem = problem_of(Scope::call, step, code);
+  const bool may_pass = problem.cause == Cause::passing || problem.cause == Cause::aborted;
+  return Error{may_pass ? ErrorKind::stalled : ErrorKind::refused, std::move(problem.detail)};
 }
 
 }  // namespace fencepost::client

@@ -22,14 +22,10 @@ Interruption ClusterClient::new_interruption() {
   return interruption;
 }
 
-asio::awaitable<void> ClusterClient::back_off(Duration* backoff) {
-  constexpr Duration lookup_backoff_max = std::chrono::seconds(1);
-  const Instant until = clock_.now() + *backoff;
-  *backoff = std::min(*backoff * 2, lookup_backoff_max);
-  Event interrupted(co_await asio::this_coro::executor);
+asio::awaitable<void> ClusterClient::pause_until(Event& event, Instant end) {
   const Interruption interruption = new_interruption();
-  *interruption = [&interrupted] { interrupted.set(); };
-  co_await wait_until(interrupted, clock_, until);
+  *interruption = [&event] { event.set(); };
+  co_await wait_until(event, clock_, end);
 }
 
 }  // namespace fencepost::client

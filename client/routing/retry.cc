@@ -14,19 +14,23 @@ std::function<void(const std::string&)> warn_of_retries(ClusterClient& cluster, 
                                                         std::string subject) {
   return
       [&cluster, step = std::move(step), subject = std::move(subject)](const std::string& problem) {
-        cluster.warn(step, step + " of " + subject + " keeps failing, retrying: " + problem);
+        cluster.warn_if_lasting(cluster.clock().now() - warning_grace, step,
+                                step + " of " + subject + " keeps failing, retrying: " + problem);
       };
 }
 
-std::optional<Instant> Backoff::pause(Duration nominal, Instant now) {
+Instant Backoff::pause(Duration nominal, Instant now) {
   const auto fifth = static_cast<std::uint64_t>(std::max<Duration::rep>(nominal.count() / 5, 1));
   const Duration shorter = nominal - Duration(static_cast<Duration::rep>(random_.below(fifth)));
-  const Instant again = now + shorter;
+  return now + shorter;
+}
+
+std::optional<Instant> Backoff::if_in_time(Instant again) const {
   const Instant end = missing_since_.value_or(begin_) + policy_.time_max;
   return again > end ? std::nullopt : std::optional(again);
 }
 
-std::optional<Instant> Backoff::grow(Instant now) {
+Instant Backoff::next(Instant now) {
   const Duration nominal = next_;
   next_ = std::min(next_ * 2, policy_.backoff_max);
   return pause(nominal, now);
@@ -40,11 +44,11 @@ std::optional<Instant> Backoff::after(ErrorCode code, Instant now) {
     missing_since_ = has_failed_ ? now : begin_;
   has_failed_ = true;
   if (code == ErrorCode::concurrent_transactions)
-    return pause(std::clamp((now - begin_) / 4, policy_.backoff_concurrent_first,
-                            policy_.backoff_concurrent_max),
-                 now);
+    return if_in_time(pause(std::clamp((now - begin_) / 4, policy_.backoff_concurrent_first,
+                                       policy_.backoff_concurrent_max),
+                            now));
   const bool is_gone = missing_since_.has_value() && now >= *missing_since_ + policy_.missing_max;
-  return protocol::is_retriable(code) && !is_gone ? grow(now) : std::nullopt;
+  return protocol::is_retriable(code) && !is_gone ? if_in_time(next(now)) : std::nullopt;
 }
 
 std::optional<Instant> Backoff::after(const Error& error, Instant now) {
@@ -54,7 +58,7 @@ std::optional<Instant> Backoff::after(const Error& error, Instant now) {
   missing_since_.reset();
   const bool may_repeat =
       error.kind != ErrorKind::unknown_outcome || policy_.repeat_unknown_outcome;
-  return is_retriable(error) && may_repeat ? grow(now) : std::nullopt;
+  return is_retriable(error) && may_repeat ? if_in_time(next(now)) : std::nullopt;
 }
 
 }  // namespace fencepost::client

@@ -9,6 +9,7 @@
 
 #include "client/cluster_client.h"
 #include "client/routing/explained.h"
+#include "client/routing/problem.h"
 #include "client/routing/response_error.h"
 #include "protocol/base/random.h"
 #include "protocol/error_code.h"
@@ -52,14 +53,17 @@ class Backoff {
   // When to try again after this answer or error; nothing when it is final.
   std::optional<Instant> after(protocol::ErrorCode code, Instant now);
   std::optional<Instant> after(const Error& error, Instant now);
+  // The same for a caller that decides by itself whether to go on.
+  Instant next(Instant now);
   // Whether the next attempt has to look up its broker again.
   bool needs_fresh_lookup() const { return needs_fresh_lookup_; }
+  Instant begin() const { return begin_; }
   // Whether the attempts have failed for long enough to be reported.
   bool is_lasting(Instant now) const { return now >= begin_ + warning_grace; }
 
  private:
-  std::optional<Instant> pause(Duration nominal, Instant now);
-  std::optional<Instant> grow(Instant now);
+  Instant pause(Duration nominal, Instant now);
+  std::optional<Instant> if_in_time(Instant again) const;
 
   RetryPolicy policy_;
   Instant begin_;

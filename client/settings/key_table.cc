@@ -69,7 +69,9 @@ constexpr SettingKey rows[] = {
     {"metadata.cluster.check.enable", boolean, "true", all,
      "See [the cluster id](REFERENCE.md#addresses-and-the-cluster-id)"},
     {"metadata.max.age.ms topic.metadata.refresh.interval.ms", duration, "300000 processor=30000",
-     libraries, "How soon new partitions are noticed; at least 100 is used"},
+     libraries,
+     "How soon new partitions and a replaced leader that still responds are noticed; at least 100 "
+     "is used"},
     {"socks5.proxy", text, "", libraries, "`HOST:PORT`, as `--proxy` of a command", exclusive},
     {"config.providers", text, "", all, "See [config providers](REFERENCE.md#config-providers)"},
     {"security.protocol",
@@ -89,8 +91,8 @@ constexpr SettingKey rows[] = {
      choice("none gzip snappy lz4 zstd inherit", "none, gzip, snappy, lz4 or zstd"), "none",
      writers | command, "", guarded},
     {"delivery.timeout.ms message.timeout.ms", duration, "120000", writers | command,
-     "From the first attempt of a batch; 0 selects the maximum, about 24 days. One blocking call "
-     "waits at most twice this and four request timeouts",
+     "From `send()` to the record's result; for the Processor and commands, from the first attempt "
+     "of a batch. 0 selects the maximum, about 24 days",
      guarded},
     {"linger.ms queue.buffering.max.ms", duration, "5", senders,
      "`flush()` and `commit()` do not wait for it"},
@@ -101,7 +103,7 @@ constexpr SettingKey rows[] = {
     {"buffer.memory", bytes, "33554432", senders | command, "", guarded},
     {"queue.buffering.max.kbytes", positive, "", senders, "Replaces `buffer.memory`, in KiB"},
     {"max.request.size message.max.bytes", positive, "", senders,
-     "Limits a record and a batch; by default `buffer.memory` does, up to 50 MiB"},
+     "Limits a record and a request; by default `buffer.memory` does, up to 50 MiB"},
     {"max.block.ms", duration, "60000", senders,
      "A topic that does not exist is reported after 5 s"},
     {"max.in.flight.requests.per.connection max.in.flight", number(1, 5), "5", senders},
@@ -111,15 +113,17 @@ constexpr SettingKey rows[] = {
     {"group.protocol", choice("classic consumer"), "classic", readers,
      "`consumer` (KIP-848) needs Kafka 4.0"},
     {"partition.assignment.strategy", text, "range", readers,
-     "`range` or `cooperative-sticky`; of a list, the first of these two. Java's class names work "
+     "`range`, `cooperative-sticky` or a list. With both, the group selects one, and every "
+     "rebalance revokes all partitions. Java's class names work "
      "too. Unsupported with `group.protocol=consumer`"},
     {"session.timeout.ms", timeout, "45000", readers,
-     "With the consumer protocol, the brokers set it"},
+     "A member without a confirmed heartbeat for this long gets no records. With the consumer "
+     "protocol, set it to the brokers' `group.consumer.session.timeout.ms`"},
     {"heartbeat.interval.ms", timeout, "3000", readers,
      "At most a third of the session timeout is used. With the consumer protocol, the brokers set "
      "it"},
     {"max.poll.interval.ms", timeout, "300000", readers,
-     "The rebalance timeout. Heartbeats stop when `poll()` is this late"},
+     "The rebalance timeout. A consumer or session leaves its group when `poll()` is this late"},
     {"max.poll.records", positive, "500 session=100000", receivers,
      "A session starts with 500, and grows to this while its handler needs less than 100 ms"},
     {"isolation.level", choice("read_committed read_uncommitted"),

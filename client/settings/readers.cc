@@ -10,8 +10,9 @@ namespace fencepost::client {
 
 namespace {
 
-// Of a list of assignors, in librdkafka's or Java's names, the first supported one counts.
-GroupProtocol read_group_protocol(SettingReader& reader) {
+// A member offers every supported assignor of the list. As in Java, it rebalances cooperatively
+// only if all of them can (KIP-429).
+GroupProtocol read_group_protocol(SettingReader& reader, GroupMemberOptions& member) {
   constexpr std::string_view key = "partition.assignment.strategy";
   if (reader.word("group.protocol") == "consumer") {
     if (reader.is_set(key))
@@ -20,14 +21,20 @@ GroupProtocol read_group_protocol(SettingReader& reader) {
           " does not apply with group.protocol=consumer, where the brokers assign"));
     return GroupProtocol::consumer;
   }
+  std::vector<Assignor> listed;
   for (const std::string& item : split_at(reader.text({key}), ',')) {
     const std::string_view name = trimmed(item);
-    if (name == "range" || name.ends_with(".RangeAssignor")) return GroupProtocol::eager;
+    if (name == "range" || name.ends_with(".RangeAssignor")) listed.push_back(Assignor::range);
     if (name == "cooperative-sticky" || name.ends_with(".CooperativeStickyAssignor"))
-      return GroupProtocol::cooperative;
+      listed.push_back(Assignor::cooperative_sticky);
   }
-  reader.reject(key, "range or cooperative-sticky");
-  return GroupProtocol::eager;
+  if (listed.empty()) reader.reject(key, "range or cooperative-sticky");
+  for (const Assignor it : listed) {
+    member.assignor = listed.front();
+    if (it != member.assignor) member.second_assignor = it;
+  }
+  return member.assignor == Assignor::range || member.second_assignor ? GroupProtocol::eager
+                                                                      : GroupProtocol::cooperative;
 }
 
 }  // namespace
@@ -48,6 +55,12 @@ ConnectionOptions read_connection(SettingReader& reader) {
   if (reader.word("security.protocol").starts_with("sasl"))
     options.sasl = reader.take(read_sasl_settings(reader.settings()));
   return options;
+}
+
+ClusterClientOptions read_cluster(SettingReader& reader) {
+  return {.connection = read_connection(reader),
+          .metadata_max_age = read_metadata_max_age(reader),
+          .retries_refused_logins = true};
 }
 
 std::optional<TlsOptions> read_tls(SettingReader& reader) {
@@ -107,7 +120,7 @@ GroupMembershipOptions read_membership(SettingReader& reader) {
     member.group_instance_id = std::move(id);
   reader.read("session.timeout.ms", member.session_timeout);
   reader.read("max.poll.interval.ms", member.rebalance_timeout);
-  membership.protocol = read_group_protocol(reader);
+  membership.protocol = read_group_protocol(reader, member);
   Duration& heartbeat = membership.heartbeat_interval;
   reader.read("heartbeat.interval.ms", heartbeat);
   heartbeat = std::min(heartbeat, member.session_timeout / 3);

@@ -18,6 +18,8 @@ enum class OffsetReset { earliest, latest, none };
 // Empty if bootstrap.servers is not set.
 std::vector<Address> read_bootstrap(SettingReader& reader);
 ConnectionOptions read_connection(SettingReader& reader);
+// For a client that runs for long.
+ClusterClientOptions read_cluster(SettingReader& reader);
 // Reads the certificate files. Nothing without TLS.
 std::optional<TlsOptions> read_tls(SettingReader& reader);
 // With TLS, the proxy and the connect timeout.

@@ -7,8 +7,9 @@ namespace fencepost::fencing {
 
 namespace {
 
-AsyncProcessorOptions with_names(AsyncProcessorOptions options) {
+AsyncProcessorOptions completed(AsyncProcessorOptions options) {
   const client::GroupMemberOptions& member = options.membership.member;
+  options.membership.loses_unconfirmed_partitions = false;
   options.task.owner.group_id = member.group_id;
   if (!member.topics.empty()) options.task.owner.input.topic = member.topics.front();
   return options;
@@ -22,12 +23,13 @@ AsyncProcessor::AsyncProcessor(asio::any_io_executor executor, client::ClusterCl
     : executor_(std::move(executor)),
       group_client_(group_client),
       data_client_(data_client),
-      options_(with_names(std::move(options))),
+      options_(completed(std::move(options))),
       services_(std::make_shared<TaskServices>(executor_, data_client, options_.task,
                                                options_.board, counters)),
       membership_(group_client, options_.membership, callbacks()),
       changed_(executor_),
       watch_ended_(executor_) {
+  group_client.share_metadata_of(data_client);
   services_->session_timeout = options_.membership.member.session_timeout;
 }
 
@@ -117,7 +119,6 @@ void AsyncProcessor::start_task(const TopicPartition& input) {
   PartitionTaskOptions options = options_.task;
   options.owner.input = input;
   options.owner.snapshots.partition = input.partition;
-  options.owner.pipeline.seed += static_cast<std::uint64_t>(input.partition);
   const GenerationFence::LiveMetadata live = [this, input] {
     return membership_.metadata_for(input);
   };

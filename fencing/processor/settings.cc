@@ -54,7 +54,7 @@ Result<ProcessorSettings> resolve(const ProcessorOptions& options, PartitionTask
   ProcessorSettings settings;
   reader.require("bootstrap.servers");
   settings.bootstrap = read_bootstrap(reader);
-  settings.client.connection = read_connection(reader);
+  settings.client = read_cluster(reader);
   settings.transport = read_transport(reader);
   reader.require("group.id");
   settings.processor.membership = read_membership(reader);

@@ -108,7 +108,7 @@ client::Task<std::int32_t> TopicWatch::committed_partition_count(std::int32_t co
     return fetch_offsets(&group, partitions, fresh);
   };
   const Result<protocol::OffsetFetchResponse> fetched =
-      co_await client::run_with_retries(cluster_.clock(), policy, 0, attempt);
+      co_await client::run_with_retries(cluster_.clock(), policy, cluster_.seed(), attempt);
   if (!fetched) co_return fetched.error();
   const protocol::ErrorCode code = client::first_error(*fetched);
   if (code != protocol::ErrorCode::none)
@@ -193,7 +193,7 @@ client::Task<std::int32_t> TopicWatch::output_partitions(std::string topic, std:
   constexpr Duration pause = milliseconds(500);
   client::Backoff backoff(
       {.time_max = new_topic_delay + pause, .backoff_first = pause, .backoff_max = pause}, begin,
-      0);
+      cluster_.seed());
   while (true) {
     std::vector<std::string> topics(1, topic);
     const Result<protocol::MetadataResponse> metadata =

@@ -242,7 +242,7 @@ TEST_CASE("Concurrent lookups share their Metadata requests", "[lasting]") {
   for (std::size_t i = 0; i < lookups.size(); ++i)
     lookups[i] = world.start(world.cluster.find_leader({"state", static_cast<int>(i)}));
   for (const auto& lookup : lookups) REQUIRE(world.finish(lookup).ok());
-  CHECK(world.broker.count(ApiKey::metadata) == 5);
+  CHECK(world.broker.count(ApiKey::metadata) == 2);
   CHECK(world.cluster.partition_count("state") == 1000);
   CHECK(world.cluster.partition_count("other") == 0);
 }

@@ -100,7 +100,7 @@ TEST_CASE("A failed send prevents the commit, whoever refused it", "[producer]")
   CHECK(world.committed("out") == Lines{"kept"});
 }
 
-TEST_CASE("A delivery tells the refused record from its neighbours", "[producer]") {
+TEST_CASE("A refused record costs none of its neighbours", "[producer]") {
   const ServedWorld world;
   Producer producer(world.options({"linger.ms=100000"}));
   const Delivery neighbour = producer.send("compact", "k", "v");
@@ -108,10 +108,10 @@ TEST_CASE("A delivery tells the refused record from its neighbours", "[producer]
   CHECK_FALSE(neighbour.is_done());
   CHECK(producer.flush().error_code == ErrorCode::invalid_record);
   CHECK(refused.wait().next == NextStep::fix);
-  CHECK(neighbour.wait().next == NextStep::retry);
+  CHECK(neighbour.offset() == 0);
   const Delivery again = producer.send("compact", "k", "again");
   require_ok(producer.close());
-  CHECK(again.offset() == 0);
+  CHECK(again.offset() == 1);
   CHECK(producer.send("compact", "k", "late").wait().next == NextStep::close);
 }
 

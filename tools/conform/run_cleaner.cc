@@ -40,7 +40,8 @@ client::Task<void> abort_if_open(client::ClusterClient& cluster, std::string id)
   };
   client::RetryPolicy policy;
   policy.time_max = cluster.options().connection.request_timeout;
-  const auto response = co_await client::run_with_retries(cluster.clock(), policy, 0, attempt);
+  const auto response =
+      co_await client::run_with_retries(cluster.clock(), policy, cluster.seed(), attempt);
   if (!response) co_return response.error();
   if (response->error_code == protocol::ErrorCode::none) co_return Result<void>();
   co_return client::error_of("InitProducerId", response->error_code);

@@ -40,7 +40,7 @@ class HostedProcessor::Gate : public client::Transport,
     return options;
   }
   // A permanent error, so that the coroutines of a killed process end without retries.
-  static Error killed() { return {ErrorKind::refused, "the process was killed"}; }
+  static Error killed() { return {ErrorKind::io, "the process was killed"}; }
 
   WireTap tap;
   client::Event running;

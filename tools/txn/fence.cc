@@ -60,7 +60,7 @@ client::Task<protocol::InitProducerIdResponse> bump_producer_epoch(client::Clust
     return session.init_producer_id(std::chrono::seconds(60), overrides);
   };
   Result<protocol::InitProducerIdResponse> response =
-      co_await client::run_with_retries(cluster.clock(), policy, 0, attempt);
+      co_await client::run_with_retries(cluster.clock(), policy, cluster.seed(), attempt);
   if (response.ok() && response->error_code != protocol::ErrorCode::none)
     co_return client::error_of("InitProducerId of " + id, response->error_code);
   co_return response;

@@ -104,7 +104,7 @@ class Reader {
     actor_.require(batch_.size() <= program_.number("max.poll.records"), "max.poll.records",
                    "exceeded");
     for (const client::ConsumedRecord& record : batch_) {
-      has_worked_ = true;
+      worked_at_ = std::min(worked_at_, polled_at_);
       const TopicPartition id{std::string(record.topic), record.partition};
       actor_.require(me_.owned.contains(id) && !paused_.contains(id), "ownership",
                      "a record of a paused or unassigned partition");
@@ -116,7 +116,9 @@ class Reader {
     }
     if (status) return true;
     const Script& script = actor_.plan.script;
-    const bool was_never_let_in = !has_worked_ && script.has(Harm::withdraw_credentials);
+    const bool was_never_let_in = std::ranges::any_of(script.incidents, [&](const Incident& it) {
+      return it.harm == Harm::withdraw_credentials && script.cluster.start + it.start < worked_at_;
+    });
     // A JoinGroup that arrives late fences its own static member.
     const bool is_fenced =
         status.error_code == protocol::ErrorCode::fenced_instance_id && actor_.plan.is_disturbed();
@@ -227,7 +229,7 @@ class Reader {
   std::set<TopicPartition> paused_;
   std::set<TopicPartition> forfeited_;  // by a late poll, and not assigned since
   Instant polled_at_{};
-  bool has_worked_ = false;
+  Instant worked_at_ = Instant::max();
   client::Batch batch_;
   client::Consumer consumer_;
 };

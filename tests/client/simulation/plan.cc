@@ -48,6 +48,7 @@ Settings& add_program(Plan& plan, Dice& dice, Role role, const std::string& name
   if (settings["buffer.memory"] == "6000") settings["batch.size"] = "2000";
   if (!group.empty()) settings["group.id"] = group;
   if (role == Role::relay) settings["max.block.ms"] = "3000";
+  if (role == Role::relay && dice.one_in(2)) settings["delivery.timeout.ms"] = "120000";
   if (role != Role::member && role != Role::assignee) return settings;
   settings["enable.auto.commit"] = one_of(dice, {"true", "false"});
   settings["auto.commit.interval.ms"] = one_of(dice, {"0", "1000", "5000"});
@@ -79,7 +80,7 @@ void add_group(Plan& plan, Dice& dice, Role role, const std::string& name, int s
 
 void add_topics(Plan& plan, Dice& dice, const std::string& prefix) {
   auto& topics = plan.script.cluster.topics;
-  const int count = dice.one_in(200) ? 200 : 3;
+  const int count = dice.one_in(500) ? 200 : 3;
   for (int i = 0; i < count; ++i) {
     plan.topics.push_back(prefix + "t" + std::to_string(i));
     topics.push_back({plan.topics.back(), i < 3 ? dice.between(1, 3) : 1, 3});

@@ -33,8 +33,8 @@ class SimulatedRun {
     history_.phase = Phase::closing;
     if (!stage_.await_exits(2 * progress_timeout)) violate("closing", "a program does not end");
     if (!around_.last_exception.empty()) violate("exception", around_.last_exception);
-    cluster_.end_faults(around_.now());
-    if (!run_until([this] { return is_settled(); }))
+    stage_.nemesis().heal();
+    if (!run_until([this] { return stage_.nemesis().is_whole() && is_settled(); }))
       violate("simulation", "the cluster does not heal");
     stage_.look_for_broker_defects();
     if (!around_.findings.is_over) check_against_logs(history_, stage_.nemesis().read_logs());

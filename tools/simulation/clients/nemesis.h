@@ -29,14 +29,19 @@ class Nemesis {
   [[nodiscard]] bool is_over() const { return running_ == 0; }
   // Whether the broker is running and reaches the others.
   [[nodiscard]] bool is_healthy(int broker) const { return !harmed_brokers_.contains(broker); }
+  // Whether all brokers are up, and all replicas in sync.
+  [[nodiscard]] bool is_whole() const;
+  // Ends the permanent faults of brokers.
+  void heal() {
+    cluster_.end_faults(around_.now());
+    harmed_brokers_.clear();
+  }
   // Reads what the logs have gained, of one topic or of all.
   const PartitionLogs& read_logs(const std::string& topic = {});
   // Call it after every step of the world, so that no record is deleted unseen.
   void watch_deletion() {
     if (!doomed_topic_.empty()) read_logs(doomed_topic_);
   }
-  // When each topic was last recreated.
-  [[nodiscard]] const std::map<std::string, Instant>& recreated() const { return recreated_; }
 
  private:
   using Done = asio::awaitable<bool>;  // whether it had a target
@@ -68,7 +73,6 @@ class Nemesis {
   asio::awaitable<void> recreate(const Incident& it);
   void lose_tail(const Incident& it);
   [[nodiscard]] int partition_count(const std::string& topic) const;
-  [[nodiscard]] bool is_whole() const;
 
   Surroundings& around_;
   minibroker::Cluster& cluster_;
@@ -79,7 +83,6 @@ class Nemesis {
   std::set<int> harmed_brokers_;
   PartitionLogs logs_;
   std::string doomed_topic_;
-  std::map<std::string, Instant> recreated_;
   int running_ = 0;
 };
 

@@ -147,6 +147,7 @@ Nemesis::Done Nemesis::destroy_data(const Incident& it) {
     co_return response.ok();
   }
   doomed_topic_ = it.topic;
+  co_await sleep(Duration(it.number));  // so that no write is acknowledged in the same step
   protocol::DeleteTopicsRequest request;
   request.topics.emplace_back().name = it.topic;
   request.timeout_ms = 400;
@@ -169,7 +170,6 @@ asio::awaitable<void> Nemesis::recreate(const Incident& it) {
   topic.num_partitions = std::max(1, before.partition_count - it.choice % 2);
   topic.replication_factor = static_cast<std::int16_t>(before.replication_factor);
   for (const auto& [name, value] : before.config) topic.configs.push_back({name, value});
-  recreated_[it.topic] = around_.now();
   co_await administer(std::move(request));
 }
 

@@ -53,7 +53,8 @@ Incident draw_incident(Dice& dice, Harm harm) {
   Incident it{.harm = harm};
   it.start = milliseconds(dice.between(0, static_cast<int>(to_milliseconds(incident_window))));
   it.duration = milliseconds(dice.one_in(2) ? dice.between(10, 2'000) : dice.between(2'000, 9'000));
-  if (harm == Harm::outage && dice.one_in(8)) it.duration = std::chrono::seconds(45);
+  if ((harm == Harm::outage || harm == Harm::cut_off) && dice.one_in(4))
+    it.duration = std::chrono::seconds(45);
   it.broker = dice.between(1, 3);
   it.choice = dice.between(0, 9'999);
   if (harm <= Harm::drop_requests && harm != Harm::kill_at_effect && !dice.one_in(3))
@@ -111,8 +112,9 @@ Script draw_cluster(std::uint64_t seed) {
   it.group_consumer_session_timeout = group_session_timeout;
   it.broker_session_timeout = seconds(2);
   it.replica_lag_time_max = it.request_timeout = seconds(4);
-  it.replica_fetch_wait_max = it.transaction_abort_timed_out_transaction_cleanup_interval =
-      seconds(1);
+  it.transaction_abort_timed_out_transaction_cleanup_interval = seconds(1);
+  it.replica_fetch_backoff = milliseconds(200);
+  it.sasl.mechanisms = {"PLAIN"};
   it.quota_window_num = 3;
   return {seed, std::move(it), {}};
 }

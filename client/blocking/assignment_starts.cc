@@ -1,0 +1,135 @@
+// Finds where the partitions of an Assignment start: at the group's offset, or at an end of the
+// log. The topic id is taken before the offset, so a recreation in between makes the partition
+// start over.
+#include "client/blocking/assignment.h"
+#include "client/blocking/committer.h"
+#include "client/group/offset_topics.h"
+
+namespace fencepost::client {
+
+using protocol::ErrorCode;
+
+asio::awaitable<void> Assignment::look_up_end(Pointer partition) {
+  ClusterClient& cluster = runtime_.cluster();
+  const std::uint64_t moves = partition->moves;
+  const TopicPartition id = partition->stream.partition();
+  const std::int64_t timestamp =
+      partition->start == Start::earliest ? earliest_timestamp : latest_timestamp;
+  Backoff backoff({.backoff_first = milliseconds(20)}, runtime_.now(), cluster.seed());
+  for (CallOptions call{.fresh_lookup = partition->is_sought || partition->out_of_range};
+       moves == partition->moves; call.fresh_lookup = true) {
+    const Result<Leader> leader = co_await cluster.find_leader(id, call);
+    Result<ListedOffset> listed = leader.ok() ? Result(ListedOffset()) : leader.error();
+    if (leader.ok()) listed = co_await lister_.list(id, *leader, timestamp);
+    if (moves != partition->moves) co_return;
+    if (listed.ok() && listed->error_code == ErrorCode::none) {
+      if (partition->is_sought || partition->topic_id.is_zero())
+        partition->topic_id = leader->topic_id;
+      co_return take_end(partition, listed->offset);
+    }
+    if (Failure problem = lasting_problem(
+            "ListOffsets", id, listed.ok() ? Result(listed->error_code) : listed.error()))
+      co_return make_ready(partition, std::move(problem));
+    cluster.warn_if_lasting(
+        backoff.begin(), "ListOffsets",
+        "ListOffsets of " + to_string(id) + " keeps failing, retrying: " +
+            (listed.ok() ? explained(listed->error_code) : listed.error().text));
+    partition->changed.reset();
+    co_await wait_until(partition->changed, runtime_.clock(), backoff.next(runtime_.now()));
+  }
+}
+
+void Assignment::take_end(const Pointer& partition, std::int64_t offset) {
+  const TopicPartition& id = partition->stream.partition();
+  if (runtime_.cluster().metadata().is_recreated(id.topic, partition->topic_id))
+    return move(*partition, Start::committed);
+  if (const std::optional<std::int64_t> lost = partition->out_of_range) {
+    const std::string cause = "offset " + std::to_string(*lost) + " of " + to_string(id);
+    if (settings_.is_exactly_once && offset < *lost)
+      return make_ready(
+          partition,
+          Problem{Scope::partition, Cause::invalid, cause + " is beyond the end of the log",
+                  "reset the group's offset", ErrorCode::offset_out_of_range});
+    runtime_.cluster().warn("offset reset",
+                            cause + " is out of range; continuing at " + std::to_string(offset));
+  } else if (partition->start == Start::earliest) {
+    partition->committed = offset;  // a successor would start here too
+  }
+  partition->restart = offset;
+  move(*partition, Start::known, offset);
+}
+
+// One request serves all partitions that wait.
+asio::awaitable<void> Assignment::look_up_committed() {
+  ClusterClient& cluster = runtime_.cluster();
+  const std::string group_id = settings_.membership.member.group_id;
+  Backoff backoff({.backoff_first = milliseconds(5), .backoff_max = milliseconds(500)},
+                  runtime_.now(), cluster.seed());
+  for (CallOptions call;;) {
+    std::vector<TopicPartition> ids;
+    std::vector<std::pair<Pointer, std::uint64_t>> waiting;
+    for (const auto& [id, partition] : partitions_) {
+      if (partition->start != Start::committed || partition->is_ready ||
+          runtime_.now() < partition->not_before)
+        continue;
+      ids.push_back(id);
+      waiting.emplace_back(partition, partition->moves);
+    }
+    if (ids.empty()) break;
+    const Result<void> confirmed = co_await confirm_topic_ids(cluster, ids);
+    for (const auto& [partition, moves] : waiting) {
+      const Uuid id = cluster.topic_id(partition->stream.partition().topic);
+      if (moves != partition->moves || id.is_zero() || std::exchange(partition->topic_id, id) == id)
+        continue;
+      partition->restart.reset();
+      partition->committed = -1;
+    }
+    Result<std::vector<FetchedOffset>> fetched = std::vector<FetchedOffset>(ids.size());
+    if (!confirmed) fetched = confirmed.error();
+    if (fetched.ok() && !group_id.empty())
+      fetched = co_await read_stable_offsets(group_, ids, call);
+    std::string problem;
+    call.fresh_lookup = !fetched;
+    for (std::size_t i = 0; i < ids.size(); ++i) {
+      const Pointer& partition = waiting[i].first;
+      if (waiting[i].second != partition->moves) continue;
+      const ErrorCode code = fetched.ok() ? (*fetched)[i].error_code : ErrorCode::none;
+      if (protocol::reaction_of(code) == protocol::Reaction::find_coordinator)
+        call.fresh_lookup = true;
+      if (fetched.ok() ? is_worth_retrying(code) : is_retriable(fetched.error()))
+        problem =
+            fetched.ok() ? explained(code) + " for " + to_string(ids[i]) : fetched.error().text;
+      else if (!fetched)
+        make_ready(partition, problem_of(Scope::partition, fetched.error()));
+      else
+        take_committed(partition, (*fetched)[i]);
+    }
+    if (problem.empty()) continue;
+    if (backoff.is_lasting(runtime_.now()))
+      warn_of_retries(cluster, "OffsetFetch", "group " + group_id)(problem);
+    co_await runtime_.clock().sleep_until(backoff.next(runtime_.now()));
+  }
+  is_looking_up_committed_ = false;
+}
+
+void Assignment::take_committed(const Pointer& partition, const FetchedOffset& fetched) {
+  const std::string name = to_string(partition->stream.partition());
+  if (fetched.error_code != ErrorCode::none) {
+    make_ready(partition,
+               problem_of(Scope::partition, "OffsetFetch of " + name, fetched.error_code));
+  } else if (fetched.offset >= 0) {
+    partition->restart = partition->committed = fetched.offset;
+    move(*partition, Start::known, fetched.offset, fetched.leader_epoch);
+  } else if (partition->restart.has_value()) {
+    move(*partition, Start::known, *partition->restart);
+  } else if (settings_.offset_reset == OffsetReset::none) {
+    make_ready(partition, Problem{Scope::partition, Cause::invalid,
+                                  name + " has no committed offset, and auto.offset.reset is none",
+                                  "seek, or commit an offset for the group"});
+  } else {
+    move(*partition,
+         settings_.offset_reset == OffsetReset::earliest ? Start::earliest : Start::latest);
+  }
+}
+
+}  // namespace fencepost::client

@@ -1,0 +1,43 @@
+// Commits and reads a consumer's offsets. Commits go out one at a time and never after their
+// deadline, so an older one cannot overtake a newer one.
+#pragma once
+
+#include "client/blocking/runtime.h"
+
+namespace fencepost::client {
+
+// One OffsetFetch that waits for open transactions (KIP-447). Every partition gets an entry, in
+// order, which also carries an error of the whole group.
+Task<std::vector<FetchedOffset>> read_stable_offsets(GroupMember& group,
+                                                     std::vector<TopicPartition> partitions,
+                                                     CallOptions call);
+
+class Committer {
+ public:
+  // Who commits, asked before each attempt. Empty for a consumer that has not subscribed.
+  using Member = std::function<GroupMetadata()>;
+
+  explicit Committer(Runtime& runtime)
+      : runtime_(runtime),
+        group_(runtime.cluster(), runtime.settings().receiver.membership.member) {}
+
+  // An offset whose topic is gone fails the commit, but does not keep the others from being stored.
+  asio::awaitable<Failure> commit(std::vector<CommittedOffset> offsets, Member member,
+                                  Instant deadline);
+  asio::awaitable<Failure> read(TopicPartition partition, std::shared_ptr<std::int64_t> offset,
+                                Instant deadline);
+
+ private:
+  Task<protocol::OffsetCommitResponse> commit_once(const std::vector<CommittedOffset>& offsets,
+                                                   const Member& member, CallOptions call);
+  Task<std::vector<FetchedOffset>> read_once(std::vector<TopicPartition> partitions,
+                                             CallOptions call);
+  [[nodiscard]] RetryPolicy policy(const char* step, Instant deadline) const;
+
+  Runtime& runtime_;
+  GroupMember group_;                                // never joins
+  std::shared_ptr<Event> last_;                      // set when the last commit has ended
+  std::map<TopicPartition, Instant> missing_since_;  // so that only one commit waits for each
+};
+
+}  // namespace fencepost::client

@@ -1,0 +1,37 @@
+// A GroupMembership whose rebalance callbacks wait until the application's thread has served them.
+#pragma once
+
+#include "client/blocking/runtime.h"
+#include "client/consumer.h"
+
+namespace fencepost::client {
+
+struct Subscription {
+  enum class Change { assigned, revoked, lost };
+  struct Rebalance {
+    Change change;
+    std::vector<TopicPartition> partitions;
+  };
+
+  // Joins the group in the background.
+  static std::shared_ptr<Subscription> start(Runtime& runtime,
+                                             const std::vector<std::string>& topics,
+                                             RebalanceListener listener);
+  Subscription(Runtime& runtime, const GroupMembershipOptions& options, RebalanceListener given);
+
+  PartitionsCallback callback(Change change);
+  [[nodiscard]] bool has_news() const { return pending.has_value() || end.has_value(); }
+
+  RebalanceListener listener;
+  Event served;
+  GroupMembership membership;
+  std::optional<Rebalance> pending;
+  std::optional<Change> in_callback;
+  std::optional<Result<void>> end;
+  Failure denial;          // for the next poll()
+  Failure commit_failure;  // of the automatic commit when partitions were last taken away
+  int losses = 0;
+  bool is_abandoned = false;  // nobody serves its callbacks any more
+};
+
+}  // namespace fencepost::client

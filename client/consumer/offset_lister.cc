@@ -1,0 +1,65 @@
+#include "client/consumer/offset_lister.h"
+
+#include <asio/this_coro.hpp>
+
+#include "client/consumer/fetch_cursor.h"
+#include "client/network/event.h"
+#include "protocol/messages/list_offsets.h"
+
+namespace fencepost::client {
+
+struct OffsetLister::Round {
+  Event done;
+  std::map<TopicPartition, std::int32_t> leader_epochs = {};
+  std::map<TopicPartition, ListedOffset> offsets = {};
+  std::optional<Error> error = {};
+};
+
+Task<ListedOffset> OffsetLister::list(TopicPartition partition, Leader leader,
+                                      std::int64_t timestamp) {
+  const asio::any_io_executor executor = co_await asio::this_coro::executor;
+  const Key key(leader.address, timestamp);
+  const bool is_first = !next_.contains(key);
+  if (is_first) next_[key] = std::make_shared<Round>(Round{Event(executor)});
+  const std::shared_ptr<Round> round = next_[key];
+  round->leader_epochs[partition] = leader.epoch;
+  if (is_first) {
+    co_await send(key, *round);
+    round->done.set();
+  }
+  co_await round->done.wait();
+  if (round->offsets.contains(partition)) co_return round->offsets.at(partition);
+  co_return round->error.value_or(left_out_of("ListOffsets", partition));
+}
+
+asio::awaitable<void> OffsetLister::send(Key key, Round& round) {
+  // The partitions of one assignment get here within this time.
+  co_await cluster_.clock().sleep_until(cluster_.clock().now() + milliseconds(1));
+  const auto leader = co_await cluster_.connection_to(key.first, Purpose::data);
+  next_.erase(key);
+  if (!leader) {
+    round.error = leader.error();
+    co_return;
+  }
+  protocol::ListOffsetsRequest request;
+  request.replica_id = -1;
+  request.isolation_level = static_cast<std::int8_t>(isolation_level_);
+  request.timeout_ms =
+      static_cast<std::int32_t>(to_milliseconds(cluster_.options().connection.request_timeout));
+  for (const auto& [id, epoch] : round.leader_epochs) {
+    if (request.topics.empty() || request.topics.back().name != id.topic)
+      request.topics.emplace_back().name = id.topic;
+    request.topics.back().partitions.push_back({id.partition, epoch, key.second});
+  }
+  const auto response = co_await leader.value()->call(std::move(request));
+  if (!response) {
+    round.error = response.error();
+    co_return;
+  }
+  for (const auto& topic : response->topics)
+    for (const auto& it : topic.partitions)
+      round.offsets[{topic.name, it.partition_index}] = {it.error_code, it.offset, it.timestamp,
+                                                         it.leader_epoch};
+}
+
+}  // namespace fencepost::client
