@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "client/group/group_metadata.h"
-#include "client/transactional_producer.h"
-#include "client/transactional_session.h"
+#include "client/producer/transactional_producer.h"
+#include "client/producer/transactional_session.h"
 #include "protocol/error_code.h"
 
 namespace fencepost::fencing {

@@ -9,8 +9,8 @@
 #include <csignal>
 #include <iostream>
 
+#include "client/network/system_clock.h"
 #include "client/routing/retry.h"
-#include "client/system_clock.h"
 #include "fencing/processor/settings.h"
 #include "fencing/topic_check.h"
 #include "protocol/base/terminal_text.h"

@@ -7,10 +7,10 @@
 #include <optional>
 #include <utility>
 
+#include "client/admin/transaction_admin.h"
+#include "client/consumer/partition_reader.h"
 #include "client/consumer/record_cursor.h"
-#include "client/partition_reader.h"
 #include "client/routing/explained.h"
-#include "client/transaction_admin.h"
 
 namespace fencepost::fencing {
 

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "client/cluster_client.h"
 #include "client/consumer/fetcher.h"
+#include "client/routing/cluster_client.h"
 #include "fencing/events.h"
 #include "fencing/stored_positions.h"
 #include "protocol/base/bytes.h"

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "client/transactional_producer.h"
+#include "client/producer/transactional_producer.h"
 #include "fencing/generation_fence.h"
 #include "fencing/offset_ledger.h"
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "client/group_membership.h"
+#include "client/group/group_membership.h"
 #include "tests/gate.h"
 #include "tests/live_cluster.h"
 

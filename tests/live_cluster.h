@@ -10,7 +10,7 @@
 #include <string>
 #include <utility>
 
-#include "client/cluster_client.h"
+#include "client/routing/cluster_client.h"
 #include "tools/simulation/world.h"
 
 namespace fencepost::tests {

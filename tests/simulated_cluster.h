@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "client/transactional_producer.h"
+#include "client/producer/transactional_producer.h"
 #include "tests/live_cluster.h"
 
 namespace fencepost::tests {

@@ -60,6 +60,18 @@ const std::map<std::string, std::vector<std::set<std::string>>> floors = {
          {"cli"},
          {"process"},
      }},
+    {"client",
+     {
+         {"example"},
+         {"blocking"},
+         {"consumer.h", "exactly_once_session.h", "producer.h"},
+         {"admin", "settings"},
+         {"consumer", "producer"},
+         {"group"},
+         {"routing"},
+         {"network"},
+         {"client_options.h", "records.h", "status.h", "text", "version.h"},
+     }},
     {"minibroker",
      {
          {"server", "cluster.cc", "defects.cc", "era.cc"},
@@ -191,7 +203,7 @@ TEST_CASE("Includes follow the arrows between the folders", "[tidy]") {
   require_none(violations);
 }
 
-TEST_CASE("Includes within tools and minibroker point to lower floors", "[tidy]") {
+TEST_CASE("Includes within client, tools and minibroker point to lower floors", "[tidy]") {
   std::vector<std::string> violations;
   for (const SourceFile& source : sources()) {
     if (!floors.contains(part_of(source.path, 0))) continue;

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "client/admin/read_budget.h"
-#include "client/transaction_admin.h"
+#include "client/admin/transaction_admin.h"
 
 namespace fencepost::client {
 

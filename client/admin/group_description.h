@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "client/cluster_client.h"
+#include "client/routing/cluster_client.h"
 
 namespace fencepost::client {
 

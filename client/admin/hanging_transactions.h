@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "client/cluster_client.h"
-#include "client/transaction_admin.h"
+#include "client/admin/transaction_admin.h"
+#include "client/routing/cluster_client.h"
 
 namespace fencepost::client {
 

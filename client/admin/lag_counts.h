@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "client/admin/read_budget.h"
-#include "client/cluster_client.h"
+#include "client/routing/cluster_client.h"
 
 namespace fencepost::client {
 

@@ -6,7 +6,7 @@
 #include <map>
 #include <set>
 
-#include "client/cluster_client.h"
+#include "client/routing/cluster_client.h"
 
 namespace fencepost::client {
 

@@ -1,7 +1,7 @@
 // Writes a transaction marker to one partition, bypassing the coordinator.
 #pragma once
 
-#include "client/transaction_admin.h"
+#include "client/admin/transaction_admin.h"
 
 namespace fencepost::client {
 

@@ -6,7 +6,7 @@
 #include <asio/thread_pool.hpp>
 #include <csignal>
 
-#include "client/system_clock.h"
+#include "client/network/system_clock.h"
 
 namespace fencepost::client {
 

@@ -7,7 +7,7 @@
 
 #include "client/blocking/monitor.h"
 #include "client/network/clock.h"
-#include "client/tcp_transport.h"
+#include "client/network/tcp_transport.h"
 
 namespace fencepost::client {
 

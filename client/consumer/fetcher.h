@@ -8,8 +8,8 @@
 #include <memory>
 #include <optional>
 
-#include "client/cluster_client.h"
 #include "client/consumer/reader.h"
+#include "client/routing/cluster_client.h"
 
 namespace fencepost::client {
 

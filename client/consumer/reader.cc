@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "client/partition_reader.h"
+#include "client/consumer/partition_reader.h"
 #include "client/routing/explained.h"
 #include "client/routing/retry.h"
 #include "protocol/messages/list_offsets.h"

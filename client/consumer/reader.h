@@ -7,8 +7,8 @@
 #include <optional>
 #include <vector>
 
-#include "client/cluster_client.h"
 #include "client/consumer/visible_records.h"
+#include "client/routing/cluster_client.h"
 #include "protocol/error_code.h"
 
 namespace fencepost::client {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "client/cluster_client.h"
+#include "client/routing/cluster_client.h"
 #include "protocol/messages/consumer_group_heartbeat.h"
 
 namespace fencepost::client {

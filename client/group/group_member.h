@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
-#include "client/cluster_client.h"
 #include "client/group/group_metadata.h"
 #include "client/group/range_assignor.h"
+#include "client/routing/cluster_client.h"
 #include "protocol/messages/heartbeat.h"
 #include "protocol/messages/join_group.h"
 #include "protocol/messages/leave_group.h"

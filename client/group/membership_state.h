@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "client/group_membership.h"
+#include "client/group/group_membership.h"
 #include "client/network/event.h"
 #include "client/routing/retry.h"
 

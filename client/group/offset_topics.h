@@ -2,8 +2,8 @@
 // first records the group would then skip. Only the newest brokers take topic ids with a commit.
 #pragma once
 
-#include "client/cluster_client.h"
 #include "client/group/group_metadata.h"
+#include "client/routing/cluster_client.h"
 
 namespace fencepost::client {
 

@@ -4,7 +4,7 @@
 #include <charconv>
 #include <nlohmann/json.hpp>
 
-#include "client/settings/text_file.h"
+#include "client/text/text_file.h"
 #include "protocol/base/base64.h"
 #include "protocol/base/text.h"
 

@@ -6,7 +6,7 @@
 #include <array>
 
 #include "client/network/connection.h"
-#include "client/settings/text_file.h"
+#include "client/text/text_file.h"
 #include "protocol/base/text.h"
 #include "protocol/messages/sasl_authenticate.h"
 #include "protocol/messages/sasl_handshake.h"

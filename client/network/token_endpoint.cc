@@ -10,7 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include "client/network/address.h"
-#include "client/settings/text_file.h"
+#include "client/text/text_file.h"
 #include "protocol/base/text.h"
 #include "protocol/tls/context.h"
 

@@ -1,7 +1,7 @@
 #include "client/producer/produce_batch.h"
 
 #include "client/producer/produce_pipeline.h"
-#include "client/transactional_session.h"
+#include "client/producer/transactional_session.h"
 
 namespace fencepost::client {
 

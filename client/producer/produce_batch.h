@@ -12,8 +12,8 @@
 #include <map>
 #include <set>
 #include "client/producer/producer_outcome.h"
+#include "client/producer/transactional_session.h"
 #include "client/routing/retry.h"
-#include "client/transactional_session.h"
 #include "protocol/messages/produce.h"
 #include "protocol/records/record_batch_builder.h"
 

@@ -14,7 +14,7 @@
 #include "client/network/event.h"
 #include "client/producer/produce_batch.h"
 #include "client/producer/producer_outcome.h"
-#include "client/transactional_session.h"
+#include "client/producer/transactional_session.h"
 
 namespace fencepost::client {
 

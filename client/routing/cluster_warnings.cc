@@ -1,7 +1,7 @@
 // The warnings of a ClusterClient. They never change what the client sends.
 #include <algorithm>
 
-#include "client/cluster_client.h"
+#include "client/routing/cluster_client.h"
 
 namespace fencepost::client {
 

@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <asio/this_coro.hpp>
 
-#include "client/cluster_client.h"
 #include "client/network/dialer.h"
 #include "client/network/event.h"
+#include "client/routing/cluster_client.h"
 #include "protocol/base/check.h"
 #include "protocol/base/random.h"
 

@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <asio/this_coro.hpp>
 
-#include "client/cluster_client.h"
 #include "client/network/event.h"
+#include "client/routing/cluster_client.h"
 
 namespace fencepost::client {
 

@@ -7,7 +7,7 @@
 #include <optional>
 #include <utility>
 
-#include "client/cluster_client.h"
+#include "client/routing/cluster_client.h"
 #include "client/routing/explained.h"
 #include "client/routing/problem.h"
 #include "client/routing/response_error.h"

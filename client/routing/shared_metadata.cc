@@ -4,8 +4,8 @@
 #include <asio/this_coro.hpp>
 #include <set>
 
-#include "client/cluster_client.h"
 #include "client/network/event.h"
+#include "client/routing/cluster_client.h"
 
 namespace fencepost::client {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "client/settings/text_file.h"
+#include "client/text/text_file.h"
 #include "protocol/base/text.h"
 
 namespace fencepost::client {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "client/settings/openssl_objects.h"
-#include "client/settings/text_file.h"
+#include "client/text/text_file.h"
 
 namespace fencepost::client {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "client/network/address.h"
-#include "client/settings/text_file.h"
+#include "client/text/text_file.h"
 #include "protocol/base/nearest.h"
 #include "protocol/base/text.h"
 

@@ -4,8 +4,8 @@
 
 #include "client/network/token_command.h"
 #include "client/network/token_endpoint.h"
-#include "client/settings/text_file.h"
 #include "client/settings/tls_settings.h"
+#include "client/text/text_file.h"
 #include "protocol/base/text.h"
 
 namespace fencepost::client {

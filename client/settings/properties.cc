@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "client/settings/text_file.h"
+#include "client/text/text_file.h"
 
 namespace fencepost::client {
 

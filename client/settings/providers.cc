@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "client/settings/properties.h"
-#include "client/settings/text_file.h"
+#include "client/text/text_file.h"
 #include "protocol/base/text.h"
 
 namespace fencepost::client {

@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "client/consumer/fetcher.h"
-#include "client/group_membership.h"
+#include "client/group/group_membership.h"
+#include "client/network/tcp_transport.h"
+#include "client/producer/transactional_producer.h"
 #include "client/settings/settings.h"
-#include "client/tcp_transport.h"
-#include "client/transactional_producer.h"
 
 namespace fencepost::client {
 

@@ -2,7 +2,7 @@
 
 #include "client/settings/jaas.h"
 #include "client/settings/oauth_settings.h"
-#include "client/settings/text_file.h"
+#include "client/text/text_file.h"
 #include "protocol/base/text.h"
 
 namespace fencepost::client {

@@ -2,7 +2,7 @@
 
 #include "client/settings/properties.h"
 #include "client/settings/providers.h"
-#include "client/settings/text_file.h"
+#include "client/text/text_file.h"
 #include "protocol/base/text.h"
 
 namespace fencepost::client {

@@ -26,7 +26,7 @@ struct Setting {
 
 class Settings {
  public:
-  // These four are described in client/configuration.h.
+  // These four are described in client/settings/configuration.h.
   Result<void> set(std::string_view name, std::string_view value, ClientRole role);
   Result<void> set(std::string_view assignment, ClientRole role);
   Result<void> read_properties(std::string_view text, const std::string& source = {});

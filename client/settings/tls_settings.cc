@@ -7,7 +7,7 @@
 #include <set>
 
 #include "client/settings/key_store.h"
-#include "client/settings/text_file.h"
+#include "client/text/text_file.h"
 #include "protocol/base/text.h"
 
 namespace fencepost::client {

@@ -6,7 +6,7 @@
 #include <memory>
 #include <string>
 
-#include "client/partition_reader.h"
+#include "client/consumer/partition_reader.h"
 #include "fencing/example/state_store.h"
 #include "fencing/example/tally.h"
 #include "fencing/processor/partition_task.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "client/group_membership.h"
+#include "client/group/group_membership.h"
 #include "fencing/example/partition_service.h"
 #include "fencing/processor/async_processor.h"
 

@@ -7,7 +7,7 @@
 #include <optional>
 #include <vector>
 
-#include "client/group_membership.h"
+#include "client/group/group_membership.h"
 #include "fencing/processor/partition_task.h"
 
 namespace fencepost::fencing {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "client/partition_reader.h"
+#include "client/consumer/partition_reader.h"
 #include "fencing/processor/clock_watch.h"
 #include "fencing/processor/input_watch.h"
 #include "fencing/processor/partition_flush.h"

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "client/tcp_transport.h"
+#include "client/network/tcp_transport.h"
 #include "fencing/processor/async_processor.h"
 
 namespace fencepost::fencing {

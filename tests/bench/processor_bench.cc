@@ -11,10 +11,10 @@
 #include <string>
 #include <vector>
 
-#include "client/partition_reader.h"
-#include "client/system_clock.h"
-#include "client/tcp_transport.h"
-#include "client/transactional_producer.h"
+#include "client/consumer/partition_reader.h"
+#include "client/network/system_clock.h"
+#include "client/network/tcp_transport.h"
+#include "client/producer/transactional_producer.h"
 #include "fencing/processor.h"
 
 namespace fencepost {

@@ -5,7 +5,7 @@
 #include <asio/use_awaitable.hpp>
 #include <asio/write.hpp>
 
-#include "client/tcp_transport.h"
+#include "client/network/tcp_transport.h"
 #include "minibroker/server/connection.h"
 #include "protocol/writer.h"
 #include "tests/buffers/sweep.h"

@@ -1,5 +1,5 @@
 // Routing: which broker is asked, and what is remembered of the answer.
-#include "client/cluster_client.h"
+#include "client/routing/cluster_client.h"
 
 #include "client/consumer/reader.h"
 #include "protocol/messages/end_txn.h"

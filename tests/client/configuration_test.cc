@@ -1,7 +1,7 @@
 // Settings by Kafka's and librdkafka's names.
-#include "client/configuration.h"
+#include "client/settings/configuration.h"
 
-#include "client/transactional_producer.h"
+#include "client/producer/transactional_producer.h"
 #include "tests/certificates.h"
 
 #include "tests/catch.h"

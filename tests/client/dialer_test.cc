@@ -2,7 +2,7 @@
 #include "client/network/dialer.h"
 
 #include "client/network/event.h"
-#include "client/transactional_producer.h"
+#include "client/producer/transactional_producer.h"
 #include "tests/catch.h"
 #include "tests/client/world.h"
 

@@ -1,6 +1,6 @@
 // Members that keep themselves alive, by all three protocols: who owns what, in which order it
 // changes hands, and what is shown with a commit meanwhile.
-#include "client/group_membership.h"
+#include "client/group/group_membership.h"
 
 #include <stdexcept>
 

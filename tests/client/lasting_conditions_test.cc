@@ -1,8 +1,8 @@
 // What a healthy cluster does to a client: quotas, restarts, loading coordinators and idleness.
 // None of it may be fatal, and what lasts is reported without flooding the log.
 #include "client/admin/log_scan.h"
-#include "client/configuration.h"
 #include "client/routing/retry.h"
+#include "client/settings/configuration.h"
 #include "protocol/messages/alter_client_quotas.h"
 #include "protocol/messages/fetch.h"
 #include "tests/catch.h"

@@ -1,6 +1,6 @@
 // Reading on: what the requests name, and how records that a leader lost are noticed. A scripted
 // broker shows the requests, the minibroker loses records.
-#include "client/partition_reader.h"
+#include "client/consumer/partition_reader.h"
 
 #include "protocol/messages/fetch.h"
 #include "protocol/messages/offset_for_leader_epoch.h"

@@ -1,9 +1,9 @@
 // Encodings, JAAS, providers and the table of keys. tests/interop/client_files.py covers the
 // stores.
-#include "client/configuration.h"
+#include "client/producer/transactional_producer.h"
+#include "client/settings/configuration.h"
 #include "client/settings/jaas.h"
-#include "client/settings/text_file.h"
-#include "client/transactional_producer.h"
+#include "client/text/text_file.h"
 #include "protocol/base/text.h"
 
 #include "tests/catch.h"

@@ -1,5 +1,5 @@
 // The TCP transport against a socket on 127.0.0.1, the one place with a real port.
-#include "client/tcp_transport.h"
+#include "client/network/tcp_transport.h"
 
 #include <dlfcn.h>
 #include <netdb.h>
@@ -16,7 +16,7 @@
 #include <optional>
 
 #include "client/network/connection.h"
-#include "client/system_clock.h"
+#include "client/network/system_clock.h"
 #include "tests/catch.h"
 #include "tests/client/world.h"
 

@@ -8,7 +8,7 @@
 #include <asio/use_awaitable.hpp>
 #include <asio/write.hpp>
 
-#include "client/tcp_transport.h"
+#include "client/network/tcp_transport.h"
 #include "tests/certificates.h"
 #include "tests/client/world.h"
 

@@ -1,5 +1,5 @@
 // Asking every coordinator and every leader, of whom some do not answer.
-#include "client/transaction_admin.h"
+#include "client/admin/transaction_admin.h"
 
 #include "tests/client/world.h"
 

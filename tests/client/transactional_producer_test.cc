@@ -1,10 +1,10 @@
 // The producer against whole simulated clusters: what is committed is there once and in order,
 // whatever is lost on the way, and each refusal becomes the right outcome.
-#include "client/transactional_producer.h"
+#include "client/producer/transactional_producer.h"
 
-#include "client/configuration.h"
 #include "client/consumer/reader.h"
 #include "client/routing/response_error.h"
+#include "client/settings/configuration.h"
 #include "tests/client/world.h"
 #include "tests/simulated_cluster.h"
 

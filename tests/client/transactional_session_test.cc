@@ -1,6 +1,6 @@
 // The transaction APIs on the wire: what the session remembers, what can be overridden, and which
 // versions belong to which transaction version.
-#include "client/transactional_session.h"
+#include "client/producer/transactional_session.h"
 
 #include "client/routing/response_error.h"
 #include "tests/catch.h"

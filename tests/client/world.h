@@ -15,9 +15,9 @@
 #include <utility>
 #include <vector>
 
-#include "client/cluster_client.h"
 #include "client/network/manual_clock.h"
 #include "client/network/transport.h"
+#include "client/routing/cluster_client.h"
 #include "protocol/api.h"
 #include "protocol/messages/headers.h"
 

@@ -1,7 +1,7 @@
 // Property files: any bytes decode to UTF-8, and decoding first does not change the properties.
 // Variables are not resolved, because they would read files.
 #include "client/settings/properties.h"
-#include "client/settings/text_file.h"
+#include "client/text/text_file.h"
 #include "protocol/base/check.h"
 #include "protocol/base/utf8.h"
 

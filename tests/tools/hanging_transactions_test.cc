@@ -3,7 +3,7 @@
 #include "minibroker/base/internal_topics.h"
 
 #include "client/consumer/reader.h"
-#include "client/transactional_session.h"
+#include "client/producer/transactional_session.h"
 #include "protocol/messages/create_acls.h"
 #include "tests/catch.h"
 #include "tests/live_cluster.h"

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "client/group_membership.h"
+#include "client/group/group_membership.h"
 #include "fencing/snapshot_writer.h"
 #include "tools/cli/cluster_command.h"
 

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "client/settings/text_file.h"
+#include "client/text/text_file.h"
 #include "minibroker/config/configuration.h"
 #include "minibroker/controller/topic_configuration.h"
 #include "protocol/base/text.h"

@@ -12,11 +12,11 @@
 #include <string>
 #include <vector>
 
-#include "client/cluster_client.h"
-#include "client/configuration.h"
-#include "client/system_clock.h"
-#include "client/tcp_transport.h"
-#include "client/transactional_producer.h"
+#include "client/network/system_clock.h"
+#include "client/network/tcp_transport.h"
+#include "client/producer/transactional_producer.h"
+#include "client/routing/cluster_client.h"
+#include "client/settings/configuration.h"
 
 namespace fencepost::tools {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "client/cluster_client.h"
+#include "client/routing/cluster_client.h"
 #include "tools/cli/cluster_command.h"
 
 namespace fencepost::tools {

@@ -6,9 +6,9 @@
 
 #include <memory>
 
+#include "client/admin/transaction_admin.h"
 #include "client/consumer/reader.h"
 #include "client/routing/explained.h"
-#include "client/transaction_admin.h"
 #include "tools/cli/cluster_command.h"
 #include "tools/cli/complain.h"
 #include "tools/cli/exit_code.h"

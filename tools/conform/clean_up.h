@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "client/cluster_client.h"
+#include "client/routing/cluster_client.h"
 
 namespace fencepost::conform {
 

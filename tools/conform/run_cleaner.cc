@@ -3,9 +3,9 @@
 #include <csignal>
 
 #include "client/admin/group_description.h"
+#include "client/producer/transactional_session.h"
 #include "client/routing/explained.h"
 #include "client/routing/retry.h"
-#include "client/transactional_session.h"
 #include "protocol/messages/consumer_group_heartbeat.h"
 #include "protocol/messages/delete_groups.h"
 #include "protocol/messages/leave_group.h"

@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "client/cluster_client.h"
+#include "client/routing/cluster_client.h"
 #include "minibroker/settings.h"
 #include "tools/cli/cluster_command.h"
 #include "tools/conform/program.h"

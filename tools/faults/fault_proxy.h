@@ -9,7 +9,7 @@
 #include <functional>
 #include <list>
 #include <thread>
-#include "client/system_clock.h"
+#include "client/network/system_clock.h"
 #include "tools/faults/fault_router.h"
 #include "tools/faults/proxy.h"
 

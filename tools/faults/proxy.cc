@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "client/network/event.h"
-#include "client/tcp_transport.h"
+#include "client/network/tcp_transport.h"
 #include "minibroker/server/frame_reader.h"
 #include "tools/faults/socks5_server.h"
 

@@ -1,7 +1,7 @@
 // A real cluster as a world: TCP and the system's clock. Time passes whether or not a step waits.
 #pragma once
 
-#include "client/system_clock.h"
+#include "client/network/system_clock.h"
 #include "tools/simulation/world.h"
 
 namespace fencepost::scenario {

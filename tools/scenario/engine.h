@@ -9,7 +9,7 @@
 
 #include "client/network/address.h"
 #include "client/network/connection.h"
-#include "client/tcp_transport.h"
+#include "client/network/tcp_transport.h"
 #include "tools/scenario/report/report.h"
 #include "tools/scenario/scenario.h"
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "client/settings/properties.h"
-#include "client/settings/text_file.h"
+#include "client/text/text_file.h"
 #include "minibroker/config/config_keys.h"
 #include "minibroker/config/configuration.h"
 #include "protocol/base/nearest.h"

@@ -6,8 +6,8 @@
 #include <set>
 
 #include "client/settings/jaas.h"
-#include "client/settings/text_file.h"
 #include "client/settings/tls_settings.h"
+#include "client/text/text_file.h"
 #include "protocol/base/text.h"
 
 namespace fencepost::tools {

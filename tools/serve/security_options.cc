@@ -2,7 +2,7 @@
 
 #include <openssl/rand.h>
 
-#include "client/settings/text_file.h"
+#include "client/text/text_file.h"
 #include "protocol/base/text.h"
 #include "tools/cli/complain.h"
 

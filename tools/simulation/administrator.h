@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "client/cluster_client.h"
 #include "client/group/group_metadata.h"
+#include "client/routing/cluster_client.h"
 #include "tools/simulation/context.h"
 
 namespace fencepost::simulation {

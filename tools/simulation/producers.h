@@ -2,7 +2,7 @@
 // write to the snapshot topic. Their writes may fail; the checkers go by what reached the log.
 #pragma once
 
-#include "client/transactional_producer.h"
+#include "client/producer/transactional_producer.h"
 #include "tools/simulation/administrator.h"
 #include "tools/simulation/context.h"
 #include "tools/simulation/record_generator.h"

@@ -11,8 +11,8 @@
 #include "client/network/address.h"
 #include "client/network/clock.h"
 #include "client/network/connection.h"
+#include "client/network/tcp_transport.h"
 #include "client/network/transport.h"
-#include "client/tcp_transport.h"
 #include "minibroker/cluster.h"
 
 namespace fencepost::scenario {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "client/cluster_client.h"
+#include "client/routing/cluster_client.h"
 
 namespace fencepost::tools {
 

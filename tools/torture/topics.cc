@@ -1,7 +1,7 @@
 #include "tools/torture/topics.h"
 
+#include "client/consumer/partition_reader.h"
 #include "client/consumer/record_cursor.h"
-#include "client/partition_reader.h"
 #include "client/producer/partitioner.h"
 #include "client/routing/explained.h"
 #include "fencing/partition_owner.h"

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "client/cluster_client.h"
-#include "client/transactional_producer.h"
+#include "client/producer/transactional_producer.h"
+#include "client/routing/cluster_client.h"
 #include "tools/torture/output_claims.h"
 
 namespace fencepost::tools {

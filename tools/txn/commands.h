@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "client/transaction_admin.h"
+#include "client/admin/transaction_admin.h"
 #include "tools/cli/cluster_command.h"
 
 namespace fencepost::tools {

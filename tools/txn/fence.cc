@@ -6,9 +6,9 @@
 #include <chrono>
 
 #include "client/admin/open_transaction.h"
+#include "client/producer/transactional_session.h"
 #include "client/routing/explained.h"
 #include "client/routing/retry.h"
-#include "client/transactional_session.h"
 #include "tools/cli/complain.h"
 #include "tools/txn/running.h"
 #include "tools/txn/summaries.h"

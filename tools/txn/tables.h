@@ -7,7 +7,7 @@
 
 #include "client/admin/decision.h"
 #include "client/admin/hanging_transactions.h"
-#include "client/transaction_admin.h"
+#include "client/admin/transaction_admin.h"
 #include "tools/cli/table.h"
 
 namespace fencepost::tools {

@@ -3,8 +3,8 @@
 #include <thread>
 
 #include "client/group/group_member.h"
+#include "client/network/system_clock.h"
 #include "client/routing/retry.h"
-#include "client/system_clock.h"
 #include "protocol/messages/create_topics.h"
 #include "protocol/messages/fetch.h"
 #include "tests/client/simulation/runs.h"

@@ -5,7 +5,7 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
-#include "client/settings/text_file.h"
+#include "client/text/text_file.h"
 #include "protocol/base/base64.h"
 #include "protocol/base/text.h"
 #include "protocol/base/utf8.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "client/settings/text_file.h"
+#include "client/text/text_file.h"
 
 namespace fencepost::grade {
 

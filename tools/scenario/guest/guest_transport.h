@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "client/tcp_transport.h"
+#include "client/network/tcp_transport.h"
 #include "tools/scenario/guest/guest_ledger.h"
 
 namespace fencepost::scenario {

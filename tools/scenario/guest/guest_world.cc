@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "client/admin/concurrently.h"
+#include "client/admin/transaction_admin.h"
 #include "client/routing/explained.h"
-#include "client/transaction_admin.h"
 #include "tools/scenario/guest/guest_transport.h"
 
 namespace fencepost::scenario {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "client/cluster_client.h"
+#include "client/routing/cluster_client.h"
 #include "tools/real_cluster/real_world.h"
 #include "tools/scenario/guest/guest_ledger.h"
 

@@ -12,10 +12,10 @@
 #include <utility>
 #include <vector>
 
-#include "client/cluster_client.h"
 #include "client/group/consumer_member.h"
 #include "client/group/group_member.h"
-#include "client/transactional_session.h"
+#include "client/producer/transactional_session.h"
+#include "client/routing/cluster_client.h"
 #include "tools/scenario/properties/property.h"
 #include "tools/scenario/run/answer.h"
 #include "tools/scenario/run/observed_transport.h"

@@ -4,7 +4,7 @@
 
 #include <deque>
 
-#include "client/cluster_client.h"
+#include "client/routing/cluster_client.h"
 #include "tools/simulation/clients/process.h"
 #include "tools/simulation/clients/script.h"
 #include "tools/simulation/log_history.h"

@@ -1,4 +1,4 @@
-#include "client/transaction_admin.h"
+#include "client/admin/transaction_admin.h"
 
 #include <algorithm>
 #include <iterator>

@@ -1,5 +1,5 @@
 // What both protocols share; each of them has its file.
-#include "client/group_membership.h"
+#include "client/group/group_membership.h"
 
 #include <algorithm>
 #include <asio/co_spawn.hpp>

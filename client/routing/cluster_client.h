@@ -14,7 +14,7 @@
 
 #include "client/network/address.h"
 #include "client/network/connection.h"
-#include "client/producer/buffer_pool.h"
+#include "client/routing/buffer_pool.h"
 #include "client/routing/metadata_cache.h"
 #include "client/routing/warning_limiter.h"
 #include "protocol/base/uuid.h"

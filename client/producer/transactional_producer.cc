@@ -1,6 +1,6 @@
 // The steps of a transaction. Each repeats its request while that helps; what is left over becomes
 // an outcome.
-#include "client/transactional_producer.h"
+#include "client/producer/transactional_producer.h"
 #include "client/group/offset_topics.h"
 
 namespace fencepost::client {

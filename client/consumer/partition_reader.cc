@@ -1,5 +1,5 @@
 // The requests of a reader. FetchCursor decides what their responses mean.
-#include "client/partition_reader.h"
+#include "client/consumer/partition_reader.h"
 
 #include <algorithm>
 

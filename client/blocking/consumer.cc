@@ -1,3 +1,4 @@
+// Consumer: each call takes the lock, and turns the result of a Receiver into a Status.
 #include "client/consumer.h"
 
 #include <exception>

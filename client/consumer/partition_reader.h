@@ -6,10 +6,10 @@
 #include <memory>
 #include <optional>
 
-#include "client/cluster_client.h"
 #include "client/consumer/fetch_cursor.h"
 #include "client/consumer/fetch_session.h"
 #include "client/consumer/reader.h"
+#include "client/routing/cluster_client.h"
 
 namespace fencepost::client {
 

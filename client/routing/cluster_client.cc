@@ -1,5 +1,5 @@
 // Look-ups. Each asks any broker and is repeated, with growing pauses, until the request timeout.
-#include "client/cluster_client.h"
+#include "client/routing/cluster_client.h"
 
 #include <algorithm>
 

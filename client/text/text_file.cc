@@ -1,4 +1,4 @@
-#include "client/settings/text_file.h"
+#include "client/text/text_file.h"
 
 #include <algorithm>
 #include <array>

@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "client/cluster_client.h"
 #include "client/group/group_metadata.h"
+#include "client/routing/cluster_client.h"
 #include "protocol/messages/add_offsets_to_txn.h"
 #include "protocol/messages/add_partitions_to_txn.h"
 #include "protocol/messages/end_txn.h"

@@ -1,5 +1,5 @@
 // Asio's errors become ours here; none of its exceptions leave this file.
-#include "client/tcp_transport.h"
+#include "client/network/tcp_transport.h"
 
 #include <algorithm>
 #include <array>

@@ -10,8 +10,8 @@
 
 #include "client/network/address.h"
 #include "client/network/connection.h"
+#include "client/network/tcp_transport.h"
 #include "client/settings/settings.h"
-#include "client/tcp_transport.h"
 
 namespace fencepost::client {
 

@@ -1,5 +1,5 @@
 // Collects the settings. The files in settings/ interpret them.
-#include "client/configuration.h"
+#include "client/settings/configuration.h"
 
 #include "client/settings/readers.h"
 

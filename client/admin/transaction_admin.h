@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "client/cluster_client.h"
+#include "client/routing/cluster_client.h"
 #include "protocol/messages/describe_producers.h"
 #include "protocol/messages/describe_transactions.h"
 #include "protocol/messages/list_transactions.h"

@@ -1,5 +1,5 @@
 // Each call: find the broker, choose the version that fits the transaction version, send, remember.
-#include "client/transactional_session.h"
+#include "client/producer/transactional_session.h"
 
 #include <algorithm>
 

@@ -1,3 +1,4 @@
+// Producer: each call takes the lock, and turns the result of a Sender into a Status.
 #include "client/producer.h"
 
 #include "client/blocking/sender.h"

@@ -1,5 +1,5 @@
 // The one place of the client that reads the system's clock.
-#include "client/system_clock.h"
+#include "client/network/system_clock.h"
 
 #include <asio/steady_timer.hpp>
 #include <asio/this_coro.hpp>
