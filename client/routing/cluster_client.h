@@ -15,6 +15,7 @@
 #include "client/network/address.h"
 #include "client/network/connection.h"
 #include "client/routing/buffer_pool.h"
+#include "client/routing/cluster_options.h"
 #include "client/routing/metadata_cache.h"
 #include "client/routing/warning_limiter.h"
 #include "protocol/base/uuid.h"
@@ -31,20 +32,6 @@ class ClusterIdentity;
 // What waits at a coordinator (a join round) must not hold up data, and the reverse: each purpose
 // has its own connection, as in Kafka's consumer.
 enum class Purpose { data, coordination };
-
-// A retry loop reports a problem only after it has lasted this long.
-constexpr Duration warning_grace = std::chrono::seconds(2);
-
-// A broker that takes longer to respond is not the one to ask for metadata.
-constexpr Duration slow_response = milliseconds(500);
-
-struct ClusterClientOptions {
-  ConnectionOptions connection = {};
-  Duration lookup_backoff = milliseconds(100);
-  Duration metadata_max_age = std::chrono::minutes(5);  // see refresh_if_aged()
-  // For a service: once a login has worked, a refused one counts as cannot_connect.
-  bool retries_refused_logins = false;
-};
 
 // One client of one cluster; all its coroutines run on one executor and must have ended before it
 // is destroyed: close() ends them, and a producer's shut_down() waits for its own. A call is one

@@ -72,7 +72,7 @@ client::Task<void> PartitionTask::run() {
     if (is_owned)
       recovery_.begin();
     else if (!failure_)
-      co_await sleep(retry_backoff);
+      co_await back_off(retry_backoff);
   }
   if (owns_services_) co_await services_->fetcher.shut_down();
   reporter_.close(failure_, stop_cause_.cause);
@@ -86,6 +86,12 @@ void PartitionTask::stop(bool is_lost) {
   if (is_lost) ++services_->counters.lost_partitions;
   stopping_.set();
   input_.wake();
+}
+
+asio::awaitable<void> PartitionTask::back_off(Duration pause) {
+  const Instant now = clock_.now();
+  return sleep(client::Backoff({.backoff_first = pause}, now, services_->cluster.seed()).next(now) -
+               now);
 }
 
 asio::awaitable<void> PartitionTask::sleep(Duration duration) {
@@ -159,13 +165,13 @@ asio::awaitable<void> PartitionTask::process() {
   while (!is_stopping() && next != Next::take_over) {
     const client::GroupMetadata shown = live_();
     next = co_await step();
-    if (next == Next::back_off) co_await sleep(retry_backoff);
-    if (next == Next::wait_for_repair) co_await sleep(repair_backoff);
+    if (next == Next::back_off) co_await back_off(retry_backoff);
+    if (next == Next::wait_for_repair) co_await back_off(repair_backoff);
     // A stale owner that kept trying would fence the valid one again and again.
     const Instant deadline = clock_.now() + group_wait_max;
     while (next == Next::wait_for_group && !is_stopping() && live_() == shown &&
            clock_.now() < deadline)
-      co_await sleep(retry_backoff);
+      co_await back_off(retry_backoff);
   }
   if (next != Next::take_over && !is_lost_ && services_->topics.input_partitions() > 0)
     co_await flush(true);

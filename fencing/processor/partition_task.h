@@ -69,6 +69,7 @@ class PartitionTask {
   asio::awaitable<Next> stay_paused();
   asio::awaitable<Next> handle_missing_records(std::optional<client::Truncation> truncation);
   asio::awaitable<void> sleep(Duration duration);
+  asio::awaitable<void> back_off(Duration pause);  // with jitter
   [[nodiscard]] bool is_flush_due() const;
   [[nodiscard]] bool can_fold_ahead() const;
   [[nodiscard]] bool is_topic_recreated() const;

@@ -41,3 +41,29 @@ test('client blocking', executable('blocking_test', files(
 
 client_threads = executable('threads', 'threads.cc', override_options: unoptimised,
   dependencies: [client_blocking])
+
+client_simulation = executable('client_simulation', files(
+  'simulation/actor.cc',
+  'simulation/consumers.cc',
+  'simulation/liveness.cc',
+  'simulation/main.cc',
+  'simulation/plan.cc',
+  'simulation/producers.cc',
+  'simulation/real_run.cc',
+  'simulation/relays.cc',
+  'simulation/safety.cc',
+  'simulation/simulated_run.cc',
+  'simulation/wire_watch.cc',
+), override_options: hardly_optimised, dependencies: [simulated_clients])
+# Fixed seeds, so that a commit does not fail for a rare fault of an earlier one. The long test of the
+# same name starts from FENCEPOST_SEED.
+test('client simulation', client_simulation, timeout: 400, priority: 1,
+  args: ['seed=1', exhaustive ? 'runs=1500' : 'runs=20'])
+test('client simulation twice', client_simulation, timeout: 120,
+  args: ['seed=2000', 'twice=1', exhaustive ? 'runs=40' : 'runs=2'])
+
+test('client in virtual time', executable('virtual_time_test', files(
+  'billing_test.cc',
+  'service_test.cc',
+), override_options: unoptimised, link_with: test_main,
+  dependencies: [simulated_clients, catch2]), env: effort, timeout: 120)

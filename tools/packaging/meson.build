@@ -17,7 +17,7 @@ packages = {
     'modules': shared_modules + ['libxxhash'],
   },
   'simulation': {
-    'description': 'Deterministic simulation of Processors under random faults',
+    'description': 'Deterministic simulation of clients and Processors under random faults',
     'parts': ['fencing', 'minibroker'],
     'modules': ['fmt'],
   },

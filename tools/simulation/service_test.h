@@ -65,7 +65,7 @@ struct ServiceTest {
   int instances = 2;
   int partitions = 3;        // of each topic
   std::string release = {};  // such as "4.4"; by default the seed chooses one
-  Duration settle_time = std::chrono::minutes(7);
+  Duration settle_time = std::chrono::minutes(1);
 
   std::uint64_t runs = 100;
   std::uint64_t seed = 1;  // of the first run; the others count up

@@ -47,8 +47,8 @@ void Threads::preempt() {
   const int calls = ++current_->calls_without_wait;
   if (now < stalled_until_)
     suspend_until(stalled_until_);
-  else if (calls % 64 == 0)
-    suspend_until(now + milliseconds(std::min(calls / 64, 20)));
+  else if (calls % 64 == 0 || calls > 1'000)
+    suspend_until(now + milliseconds(std::min(1 + calls / 1'000, 10)));
   else if (random_.below(16) == 0)
     suspend_until(now + milliseconds(random_.below(4) == 0 ? 2 : 0));
 }

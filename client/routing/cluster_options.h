@@ -1,0 +1,22 @@
+// The options and fixed times of a ClusterClient.
+#pragma once
+
+#include "client/network/connection.h"
+
+namespace fencepost::client {
+
+// A retry loop reports a problem only after it has lasted this long.
+constexpr Duration warning_grace = std::chrono::seconds(2);
+
+// A broker that takes longer to respond is not the one to ask for metadata.
+constexpr Duration slow_response = milliseconds(500);
+
+struct ClusterClientOptions {
+  ConnectionOptions connection = {};
+  Duration lookup_backoff = milliseconds(100);
+  Duration metadata_max_age = std::chrono::minutes(5);  // see refresh_if_aged()
+  // For a service: once a login has worked, a refused one counts as cannot_connect.
+  bool retries_refused_logins = false;
+};
+
+}  // namespace fencepost::client
