@@ -46,8 +46,8 @@ class Consumer {
   // Replaces the batch with up to max.poll.records records. It is empty after the timeout, wake()
   // or an error. Failures that may pass are retried, with warnings. Errors: fix for one partition,
   // which fails again until it is corrected, sought or paused; fix without a subscription or an
-  // assignment; close if the group has refused this member. Call it at least every
-  // max.poll.interval.ms, or the group moves the partitions.
+  // assignment, or while an ACL is missing; close if the group has refused this member for another
+  // reason. Call it at least every max.poll.interval.ms, or the group moves the partitions.
   Status poll(Batch& batch, std::chrono::milliseconds timeout);
   // Makes the current or the next poll() return now. Thread-safe, but not for a signal handler.
   void wake();
@@ -55,8 +55,8 @@ class Consumer {
   // Commits the position of every assigned partition, or these offsets, each of which is that of
   // the next record to read. The position of a seek counts at once; a partition that is still
   // looking up where to start is left out. Waits up to default.api.timeout.ms.
-  // Errors: poll, retry, fix. A partition that does not exist gives fix after 2 s, and the offsets
-  // of the others may be committed.
+  // Errors: poll, retry, fix. A partition that does not exist gives fix after 2 s, one whose topic
+  // was recreated at once, and the offsets of the others may be committed.
   Status commit();
   Status commit(const std::vector<CommittedOffset>& offsets);
   // Reads the group's offset for a partition; -1 if it has none. Errors: retry, fix.

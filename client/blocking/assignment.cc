@@ -58,7 +58,8 @@ void Assignment::move(Partition& partition, Start start, std::int64_t offset,
   partition.problem = {};
   partition.not_before = {};
   partition.stream.suspend();
-  partition.stream.expect_topic(partition.topic_id);
+  // A committed offset may be older than the topic, so its epoch says nothing against the leader.
+  partition.stream.expect_topic({});
   if (start == Start::known) partition.stream.seek(offset, leader_epoch);
   if (partition.is_paused) partition.stream.suspend();
   partition.stream.wake();

@@ -83,6 +83,7 @@ Result<FetchCursor::Step> FetchCursor::advance(const protocol::FetchResponse::Pa
     }
   }
   position_ = visible->position;
+  position_topic_ = leader_.topic_id;
   if (visible->leader_epoch >= 0) position_epoch_ = visible->leader_epoch;
   return Step{ErrorCode::none, std::move(visible->batches)};
 }
@@ -109,7 +110,7 @@ Task<Leader> find_current_leader(ClusterClient& cluster, FetchCursor cursor, Cal
   for (std::size_t asked = 0;; ++asked) {
     Result<Leader> found = co_await cluster.find_leader(cursor.partition(), lookup);
     if (!found || found->epoch < 0 || found->epoch >= cursor.leader_epoch()) co_return found;
-    if (!found->topic_id.is_zero() && found->topic_id == cursor.leader().topic_id)
+    if (!found->topic_id.is_zero() && found->topic_id == cursor.position_topic())
       co_return Error{ErrorKind::stalled, "the metadata of " + to_string(cursor.partition()) +
                                               " is stale: leader epoch " +
                                               std::to_string(found->epoch) + " is below " +

@@ -29,7 +29,7 @@ class FetchCursor {
 
   // As in PartitionReader.
   void seek(std::int64_t offset, std::int32_t leader_epoch);
-  void expect_topic(const Uuid& topic_id) { leader_.topic_id = topic_id; }
+  void expect_topic(const Uuid& topic_id) { leader_.topic_id = position_topic_ = topic_id; }
   // Reads from this leader from now on. A new epoch needs a validation, and a new topic id counts
   // as a truncation.
   void follow(const Leader& leader);
@@ -53,6 +53,8 @@ class FetchCursor {
   [[nodiscard]] bool is_truncated() const { return latest_.truncation.has_value(); }
   [[nodiscard]] const TopicPartition& partition() const { return partition_; }
   [[nodiscard]] const Leader& leader() const { return leader_; }
+  // The topic that the position is known to belong to; zero until one is named or has been read.
+  [[nodiscard]] const Uuid& position_topic() const { return position_topic_; }
   [[nodiscard]] std::int64_t position() const { return position_; }
   [[nodiscard]] std::int32_t leader_epoch() const { return position_epoch_; }
   [[nodiscard]] std::int64_t high_watermark() const { return latest_.high_watermark; }
@@ -64,6 +66,7 @@ class FetchCursor {
   TopicPartition partition_;
   std::int64_t position_ = 0;
   std::int32_t position_epoch_ = -1;
+  Uuid position_topic_;
   Fetched latest_;  // the watermarks, and a truncation; never records
   Leader leader_;
   bool is_validated_ = true;  // against the leader's epoch

@@ -129,8 +129,9 @@ void PartitionStream::seek(std::int64_t offset, std::int32_t leader_epoch) {
 }
 
 void PartitionStream::expect_topic(const Uuid& topic_id) {
-  if (topic_id == state_->cursor.leader().topic_id) return;
+  const bool is_same = topic_id == state_->cursor.leader().topic_id;
   state_->cursor.expect_topic(topic_id);
+  if (is_same) return;
   if (state_->phase == StreamState::Phase::locating ||
       state_->phase == StreamState::Phase::attached)
     state_->locate();

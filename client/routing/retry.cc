@@ -37,7 +37,10 @@ Instant Backoff::next(Instant now) {
 }
 
 std::optional<Instant> Backoff::after(ErrorCode code, Instant now) {
-  needs_fresh_lookup_ = protocol::reaction_of(code) == Reaction::find_coordinator;
+  // A broker that is cut off from the cluster says "not now" for ever.
+  needs_fresh_lookup_ = protocol::reaction_of(code) == Reaction::find_coordinator ||
+                        now >= looked_up_at_ + warning_grace;
+  if (needs_fresh_lookup_) looked_up_at_ = now;
   if (!is_missing(code))
     missing_since_.reset();
   else if (!missing_since_.has_value())

@@ -70,6 +70,7 @@ class Backoff {
   Random random_;
   Duration next_;
   bool needs_fresh_lookup_ = false;
+  Instant looked_up_at_ = begin_;
   bool has_failed_ = false;
   std::optional<Instant> missing_since_;
 };

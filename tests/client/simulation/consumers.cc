@@ -17,8 +17,7 @@ class Reader {
     while (actor_.is_running() && poll()) {
       if (program_.role == Role::auditor) continue;
       if (actor_.is_calm()) {
-        while (!paused_.empty()) set_paused(TopicPartition(*paused_.begin()), false);
-        if (!me_.has_committed) me_.has_committed = commit().ok();
+        work_calmly();
         continue;
       }
       if (dice_.one_in(50)) break;
@@ -132,6 +131,18 @@ class Reader {
 
   Status commit() {
     return actor_.call("Consumer::commit", api_timeout_, [&] { return consumer_.commit(); });
+  }
+
+  void work_calmly() {
+    while (!paused_.empty()) set_paused(TopicPartition(*paused_.begin()), false);
+    if (me_.has_committed) return;
+    const Status status = commit();
+    me_.has_committed = status.ok();
+    // A commit rightly fails while a seek waits for a leader that never returns.
+    for (auto& [id, position] : me_.owned)
+      if (is_member_ && status.next == NextStep::retry && !actor_.history.available.contains(id) &&
+          !consumer_.position(id) && consumer_.seek(id, 0))
+        position = {0, {}};
   }
 
   void make_random_call() {

@@ -62,10 +62,15 @@ struct Standing {
 // The programs make random calls, then only work while nothing new goes wrong, and then close.
 enum class Phase { random_calls, calm, closing };
 
+// The property that an offset of a deleted topic is not used for its successor.
+inline constexpr const char* recreated = "offset in a recreated topic";
+
 struct History {
   const Plan& plan;
   // `property` names the kind of violation.
   std::function<void(const std::string& property, const std::string& text)> violate = {};
+  // Ends the run without a verdict, because of harm that Kafka permits.
+  std::function<void(const std::string& harm)> permit = {};
   std::function<void(const std::string&)> trace = {};
   std::function<Instant(Instance&)> held_until = {};  // by a freeze or a stall
   std::mutex* mutex = nullptr;  // real threads hold it, except while they wait
@@ -80,6 +85,7 @@ struct History {
   std::map<std::string, std::shared_ptr<Standing>> standings = {};
   std::set<TopicPartition> acknowledged_probes = {};
   std::set<std::string> paths = {};
+  bool has_bad_offset = false;  // a session has stopped for an offset that its log does not have
   int writers = 0;
   std::uint64_t lives = 0;
 };

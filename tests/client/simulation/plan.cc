@@ -114,6 +114,12 @@ void aim_incidents(Plan& plan, Dice& dice) {
   }
 }
 
+void drop_replication(minibroker::ClusterSettings& cluster) {
+  cluster.min_insync_replicas = cluster.transaction_state_log_min_isr = 1;
+  cluster.offsets_topic_replication_factor = cluster.transaction_state_log_replication_factor = 1;
+  for (minibroker::TopicSettings& it : cluster.topics) it.replication_factor = 1;
+}
+
 }  // namespace
 
 const Program& Plan::program(const std::string& name) const {
@@ -123,6 +129,7 @@ const Program& Plan::program(const std::string& name) const {
 Plan draw_plan(std::uint64_t seed, const std::string& prefix) {
   Dice dice(seed, "workload");
   Plan plan{draw_cluster(seed)};
+  if (!dice.one_in(4)) plan.script.window = std::chrono::seconds(4);
   plan.may_skip = dice.one_in(6);
   plan.relays_both = dice.one_in(3);
   add_topics(plan, dice, prefix);
@@ -141,6 +148,10 @@ Plan draw_plan(std::uint64_t seed, const std::string& prefix) {
     if (it.role != Role::auditor) names.push_back(it.name);
   draw_incidents(plan.script, Harm::lose_tail, names, std::span(plan.topics).first(3));
   aim_incidents(plan, dice);
+  // Replication takes a third of a run's CPU time, and matters little while no leader changes.
+  if (!plan.script.has(Harm::crash_broker, Harm::elect) && !plan.script.has(Harm::lose_tail) &&
+      !dice.one_in(5))
+    drop_replication(plan.script.cluster);
   // No error tells a client of a new partition, or that an isolated broker has been replaced.
   const bool needs_refresh =
       plan.script.has(Harm::grow_topic) || plan.script.has(Harm::isolate_broker) ||

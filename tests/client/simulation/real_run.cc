@@ -120,7 +120,7 @@ void run_programs(History& history, const client::ClientOptions& options,
         run_program(history, program, instance);
       }
     });
-  std::this_thread::sleep_for(3 * incident_window);
+  std::this_thread::sleep_for(std::chrono::seconds(30));
   for (const Instant end = clock.now() + 2 * progress_timeout;;
        std::this_thread::sleep_for(milliseconds(250))) {
     const std::lock_guard lock(*history.mutex);
@@ -146,6 +146,7 @@ Findings run_on_brokers(std::uint64_t seed, const std::string& bootstrap,
   history.violate = [&findings](const std::string& property, const std::string& text) {
     findings.violate(property + ": " + text);
   };
+  history.permit = [&findings](const std::string& harm) { findings.end_as_permitted(harm); };
   history.held_until = [](Instance&) { return Instant(); };
   Inspector inspector(bootstrap);
   for (const minibroker::TopicSettings& it : plan.script.cluster.topics) {

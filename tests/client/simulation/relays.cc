@@ -62,6 +62,8 @@ void relay(Actor& actor) {
     }
     const Status status = actor.call("ExactlyOnceSession::run", std::chrono::hours(1), run);
     has_ended = true;
+    if (status.error_code == protocol::ErrorCode::offset_out_of_range)
+      actor.history.has_bad_offset = true;
     actor.require(may_end_with(actor, status, has_worked), "session ends", status.text);
     const Instant now = actor.instance.now();
     const Instant since =

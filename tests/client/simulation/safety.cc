@@ -133,7 +133,7 @@ class Checker {
       const auto read = first_read_.find({seen.group, id_of(it)});
       if (it.fate == Fate::committed && (read == first_read_.end() || read->second > seen.time))
         return violate(
-            seen.log > 0 ? "offset in a recreated topic" : "committed offset", log, it,
+            seen.log > 0 ? recreated : "committed offset", log, it,
             fmt::format("was not delivered before {} committed {}", seen.group, seen.offset));
     }
   }
@@ -154,7 +154,9 @@ class Checker {
       for (const Entry& it :
            entries_between(*log, std::max(from, log->deleted_below), entry->record.offset))
         if (it.fate == Fate::committed && stored_[id_of(it)].size() == 1)
-          return violate("exactly once", *log, it, "was not copied");
+          return violate(
+              log == &logs_.at(log->history.partition()).front() ? "exactly once" : recreated, *log,
+              it, "was not copied");
     }
   }
 

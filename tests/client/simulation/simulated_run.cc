@@ -15,6 +15,7 @@ class SimulatedRun {
     history_.violate = [this](const std::string& property, const std::string& text) {
       violate(property, text);
     };
+    history_.permit = [this](const std::string& harm) { around_.findings.end_as_permitted(harm); };
     if (options.trace) history_.trace = [this](const std::string& line) { around_.trace(line); };
     history_.held_until = [](Instance& it) {
       return static_cast<Process&>(it).threads().held_until();
@@ -26,7 +27,7 @@ class SimulatedRun {
 
   Findings run(Duration& elapsed) {
     const auto is_over = [this] {
-      return around_.now() >= around_.start + incident_window && stage_.nemesis().is_over();
+      return around_.now() >= around_.start + plan_.script.window && stage_.nemesis().is_over();
     };
     if (!run_until(is_over)) violate("simulation", "an incident does not end");
     await_progress();
@@ -52,10 +53,27 @@ class SimulatedRun {
                                   property == "exactly once" || property == "false result";
     if (rests_on_markers && !findings.broker_defect.empty())
       findings.end_as_permitted(findings.broker_defect);
+    else if ((property == recreated || (property == "progress" && history_.has_bad_offset)) &&
+             !offset_excuse().empty())
+      findings.end_as_permitted(offset_excuse());
     else if (options_.on_violation)
       options_.on_violation(property + ": " + text);
     else
       findings.violate(property + ": " + text);
+  }
+
+  // A commit without a topic id is safe only if the topic stays away for longer than the client
+  // trusts its metadata, and than the request takes.
+  [[nodiscard]] std::string offset_excuse() const {
+    const minibroker::Era& era = plan_.script.cluster.era;
+    const bool has_ids = plan_.relays_both && history_.standings.contains("auditor")
+                             ? era.versions_of(protocol::ApiKey::txn_offset_commit).last >= 6
+                             : era.versions_of(protocol::ApiKey::offset_commit).last >= 10;
+    for (const Incident& it : plan_.script.incidents)
+      if (it.harm == Harm::delete_topic && !has_ids &&
+          (it.duration < milliseconds(1'100) || plan_.is_disturbed()))
+        return "a commit without a topic id meets a recreated topic";
+    return around_.findings.offset_defect;
   }
 
   bool run_until(const std::function<bool()>& is_done) {

@@ -162,6 +162,9 @@ Nemesis::Done Nemesis::destroy_data(const Incident& it) {
 
 asio::awaitable<void> Nemesis::recreate(const Incident& it) {
   co_await sleep(it.duration);
+  for (const minibroker::GroupState& group : cluster_.groups())
+    if (std::ranges::count(group.offsets, it.topic, &minibroker::CommittedOffset::topic) > 0)
+      around_.findings.offset_defect = "the coordinator keeps an offset of a deleted topic";
   const auto& topics = script_.cluster.topics;
   const auto& before = *std::ranges::find(topics, it.topic, &minibroker::TopicSettings::name);
   protocol::CreateTopicsRequest request;

@@ -1,6 +1,7 @@
 #include "tools/simulation/clients/process.h"
 
 #include <fmt/format.h>
+#include "protocol/base/text.h"
 
 namespace fencepost::simulation {
 
@@ -32,6 +33,9 @@ void Process::run_guarded(const std::function<void()>& body) {
 
 client::ClientOptions Process::options() {
   client::ClientOptions options{around_.settings};
+  std::vector<std::string> servers = around_.servers;
+  std::swap(servers.front(), servers[random_.below(servers.size())]);
+  options.settings.push_back("bootstrap.servers=" + join(servers, ","));
   options.settings.push_back("client.id=" + name_);
   options.on_warning = [this](const std::string& text) {
     if (!is_killed_) around_.trace(name_ + " warns: " + text);

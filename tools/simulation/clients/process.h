@@ -19,6 +19,7 @@ struct Surroundings {
   Instant start = now();
   Findings findings = {};
   std::vector<std::string> settings = {};  // of every client
+  std::vector<std::string> servers = {};
   std::vector<std::string> effects = {};
   std::string last_exception = {};  // that ended a process
   Instant logins_refused_until{};

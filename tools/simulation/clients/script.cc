@@ -49,9 +49,9 @@ constexpr std::array<std::array<std::string_view, 2>, harm_count> incident_texts
     {"log tail lost", "lose the tail of {topic}-0 in a power failure of all brokers"},
 }};
 
-Incident draw_incident(Dice& dice, Harm harm) {
+Incident draw_incident(Dice& dice, Harm harm, Duration window) {
   Incident it{.harm = harm};
-  it.start = milliseconds(dice.between(0, static_cast<int>(to_milliseconds(incident_window))));
+  it.start = milliseconds(dice.between(0, static_cast<int>(to_milliseconds(window))));
   it.duration = milliseconds(dice.one_in(2) ? dice.between(10, 2'000) : dice.between(2'000, 9'000));
   if ((harm == Harm::outage || harm == Harm::cut_off) && dice.one_in(4))
     it.duration = std::chrono::seconds(45);
@@ -127,7 +127,8 @@ void draw_incidents(Script& script, Harm worst, std::span<const std::string> pro
     mix.push_back(static_cast<Harm>(dice.between(0, static_cast<int>(worst))));
   if (dice.one_in(3)) mix.back() = static_cast<Harm>(static_cast<int>(worst) - dice.between(0, 4));
   for (int count = dice.between(1, 3 * static_cast<int>(mix.size())); count > 0; --count) {
-    Incident& it = script.incidents.emplace_back(draw_incident(dice, dice.pick(mix)));
+    Incident& it =
+        script.incidents.emplace_back(draw_incident(dice, dice.pick(mix), script.window));
     it.process = dice.pick(processes);
     it.topic = dice.pick(topics);
   }

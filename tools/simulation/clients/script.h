@@ -9,8 +9,6 @@
 
 namespace fencepost::simulation {
 
-// Incidents begin within this time.
-inline constexpr Duration incident_window = std::chrono::seconds(10);
 inline constexpr Duration group_session_timeout = std::chrono::seconds(4);
 inline constexpr int limited_batch_bytes = 700;
 
@@ -77,6 +75,7 @@ struct Script {
   std::uint64_t seed = 0;
   minibroker::ClusterSettings cluster;
   std::vector<Incident> incidents;
+  Duration window = std::chrono::seconds(10);  // in which they begin
 
   // Whether an incident has a harm from `first` to `last`, and concerns the topic if one is named.
   [[nodiscard]] bool has(Harm first, Harm last, std::string_view topic = {}) const;

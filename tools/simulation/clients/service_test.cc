@@ -41,7 +41,7 @@ Script service_script(const ServiceTest& test, std::uint64_t seed, const std::ve
 
 void feed(const ServiceTest& test, Instance& self, Random& random, int& index) {
   client::Producer producer(self.options());
-  for (const Instant end = self.now() + incident_window + seconds(2); self.now() < end;) {
+  for (const Instant end = self.now() + Script().window + seconds(2); self.now() < end;) {
     for (std::uint64_t count = 1 + random.below(6); count > 0; --count, ++index)
       for (const std::string& topic : test.inputs) {
         const TestRecord it = test.generate ? test.generate(topic, index, random)

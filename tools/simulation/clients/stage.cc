@@ -17,17 +17,15 @@ Stage::Stage(const Script& script, std::function<void(const std::string&)> trace
       nemesis_(around_, script,
                [this](const std::string& name) { return programs_.at(name).process; }) {
   const bool has_sasl = script.cluster.authorizer.is_enabled;
-  std::string servers;
   for (const int id : {1, 2, 3}) {
     const std::string host = fmt::format("broker-{}", id);
     if (has_sasl)
       around_.cluster().set_advertised(id, host, scenario::sasl_port, scenario::sasl_listener);
-    servers += fmt::format(",{}:{}", host, has_sasl ? scenario::sasl_port : 9092);
+    around_.servers.push_back(fmt::format("{}:{}", host, has_sasl ? scenario::sasl_port : 9092));
   }
   if (has_sasl)
     around_.settings = {"security.protocol=SASL_PLAINTEXT", "sasl.username=service",
                         fmt::format("sasl.password={}", service_password)};
-  around_.settings.push_back("bootstrap.servers=" + servers.substr(1));
   if (!around_.on_trace) return;
   around_.taps.emplace_back([this](Process& process, const SharedBytes& request, auto* response) {
     if (response == nullptr && api_key_in(request) != protocol::ApiKey::fetch)
