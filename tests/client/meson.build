@@ -55,8 +55,6 @@ client_simulation = executable('client_simulation', files(
   'simulation/simulated_run.cc',
   'simulation/wire_watch.cc',
 ), override_options: hardly_optimised, dependencies: [simulated_clients])
-# Fixed seeds, so that a commit does not fail for a rare fault of an earlier one. The long test of the
-# same name starts from FENCEPOST_SEED.
 test('client simulation', client_simulation, timeout: 400, priority: 1,
   args: ['seed=1', exhaustive ? 'runs=1500' : 'runs=20'])
 test('client simulation twice', client_simulation, timeout: 120,

@@ -34,7 +34,10 @@ class Writer {
   }
 
   void send_probes() {
-    for (const TopicPartition& it : std::set(history_.available))
+    // From anywhere, because a small buffer takes only the first ones.
+    std::vector<TopicPartition> all(history_.available.begin(), history_.available.end());
+    std::ranges::rotate(all, all.begin() + actor_.dice.between(0, static_cast<int>(all.size())));
+    for (const TopicPartition& it : all)
       if (it.topic != actor_.plan.output) send(it.topic, it.partition, {"probe", "", {}}, true);
   }
 

@@ -33,7 +33,10 @@ void WireWatch::operator()(Process& process, const SharedBytes& request,
   const Program& program = history_.plan.program(process.name());
   Standing& standing = *history_.standings.at(process.name());
   if (response != nullptr) {
-    if (confirms_membership(request, *response)) standing.confirmed_at = process.now();
+    if (confirms_membership(request, *response))
+      standing.confirmed_at = process.now();
+    else if (api_key_in(request) == ApiKey::consumer_group_heartbeat)
+      standing.has_left.reset();  // it may have been removed
     return;
   }
   const ApiKey key = api_key_in(request);
