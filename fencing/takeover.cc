@@ -41,7 +41,8 @@ Task<protocol::OffsetFetchResponse> fetch_once(client::GroupMember* group,
 }
 
 Task<client::FetchedOffset> fetch_stable_offset(client::ClusterClient& cluster,
-                                                const PartitionOwnerOptions& options) {
+                                                const PartitionOwnerOptions& options,
+                                                bool doubts_coordinator = false) {
   // The lookup provides the topic id for OffsetFetch.
   Result<std::shared_ptr<client::Connection>> leader = co_await cluster.leader_of(options.input);
   if (!leader) co_return leader.error();
@@ -55,7 +56,7 @@ Task<client::FetchedOffset> fetch_stable_offset(client::ClusterClient& cluster,
   policy.should_stop = options.recovery.should_stop;
   bool is_warned = false;
   client::Attempt<protocol::OffsetFetchResponse> attempt = [&](bool fresh) {
-    return fetch_once(&group, &options, &is_warned, fresh);
+    return fetch_once(&group, &options, &is_warned, fresh || doubts_coordinator);
   };
   Result<protocol::OffsetFetchResponse> fetched =
       co_await client::run_with_retries(cluster.clock(), policy, cluster.seed(), attempt);
@@ -118,8 +119,9 @@ Task<InputPosition> resume_position(client::ClusterClient& cluster,
   } else if (taken.recovery.records_read == 0) {
     co_return co_await input_boundary(cluster, options, options.starts_at_end);
   } else {
-    // Another owner may have made the first commit while the snapshots were being read.
-    Result<client::FetchedOffset> again = co_await fetch_stable_offset(cluster, options);
+    // Another owner may have made the first commit while the snapshots were being read, or
+    // the coordinator may have been cut off and replaced before that commit.
+    Result<client::FetchedOffset> again = co_await fetch_stable_offset(cluster, options, true);
     if (!again) co_return again.error();
     if (again->offset >= 0)
       co_return Error{ErrorKind::stalled, "another owner committed during the takeover"};
