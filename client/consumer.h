@@ -17,8 +17,9 @@
 
 namespace fencepost::client {
 
-// The callbacks run inside poll(), subscribe(), assign() and close(), and may make any other call.
-// The group waits for them. An exception passes through to the caller, and the rebalance goes on.
+// The callbacks run inside poll(), subscribe(), assign() and close(), and may make any call but
+// these. The group waits for them. An exception passes through to the caller, and the rebalance
+// goes on.
 struct RebalanceListener {
   using Callback = std::function<void(const std::vector<TopicPartition>&)>;
   Callback on_assigned = {};  // before their first record; the place for seek()

@@ -65,6 +65,7 @@ ClientSettings resolve_settings(const ClientOptions& options, ClientRole role) {
   reader.require("bootstrap.servers");
   settings.bootstrap = read_bootstrap(reader);
   settings.cluster = read_cluster(reader);
+  settings.cluster.refused_login_grace = Duration::max();
   settings.transport = read_transport(reader);
   reader.check_unread_keys();
   if (role != ClientRole::consumer) settings.sender = read_sender(reader);

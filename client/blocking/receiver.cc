@@ -39,9 +39,11 @@ Failure Receiver::needs_group(const char* call) const {
 Failure Receiver::subscribe(Lock& lock, const std::vector<std::string>& topics,
                             RebalanceListener listener) {
   if (Failure failure = needs_group("subscribe()")) return failure;
-  for (const std::string& topic : topics)
-    if (topic.empty() || topic.starts_with('^'))
+  for (const std::string& topic : topics) {
+    if (Failure failure = check_topic_name(topic)) return failure;
+    if (topic.starts_with('^'))
       return wrong_call("subscribe() takes topic names, not '" + topic + "'");
+  }
   if (Failure failure = assign(lock, {}); failure || topics.empty()) return failure;
   subscription_ = Subscription::start(runtime_, topics, std::move(listener));
   return {};
@@ -50,7 +52,7 @@ Failure Receiver::subscribe(Lock& lock, const std::vector<std::string>& topics,
 Failure Receiver::assign(Lock& lock, const std::vector<TopicPartition>& partitions) {
   if (Failure failure = may_rebalance()) return failure;
   for (const TopicPartition& it : partitions)
-    if (it.topic.empty() || it.partition < 0)
+    if (check_topic_name(it.topic) || it.partition < 0)
       return wrong_call("'" + to_string(it) + "' cannot be a partition");
   if (const Failure failure = leave(lock, settings_.api_timeout))
     runtime_.cluster().warn("leaving", failure->detail);
@@ -271,6 +273,7 @@ Failure Receiver::commit_positions(Lock& lock, Instant deadline) {
 
 Failure Receiver::committed(Lock& lock, const TopicPartition& partition, std::int64_t& offset) {
   if (Failure failure = needs_group("committed()")) return failure;
+  if (Failure failure = check_topic_name(partition.topic)) return failure;
   const Instant begin = runtime_.now();
   const Instant deadline = begin + settings_.api_timeout;
   const auto found = std::make_shared<std::int64_t>(offset);

@@ -93,8 +93,9 @@ void Sender::send(Lock& lock, const OutgoingRecord& record, Delivery* delivery) 
   Failure failure = try_send(lock, record, delivery);
   if (!failure) return;
   if (is_open_ && !is_step_awaited_) failure->scope = std::max(failure->scope, Scope::transaction);
+  failure->may_have_happened = false;  // this record, whatever has ended the producer
   take_pipeline_failure();
-  note_failure(*failure);
+  if (!is_closing_) note_failure(*failure);
   if (delivery != nullptr) delivery->refusal_ = std::make_shared<const Status>(status_of(failure));
 }
 
@@ -115,7 +116,8 @@ Failure Sender::try_send(Lock& lock, const OutgoingRecord& record, Delivery* del
                       " that max.request.size and buffer.memory set");
   const bool is_sound =
       !is_transactional_ || (is_open_ && !is_step_awaited_ && !*failure_ && !pipeline_.failure());
-  if (!is_sound || runtime_.monitor()->is_closed() || !has_room(bytes) || !router_.knows(record)) {
+  if (!is_sound || is_closing_ || runtime_.monitor()->is_closed() || !has_room(bytes) ||
+      !router_.knows(record)) {
     if (Failure failure = wait_to_send(lock, record, bytes)) return failure;
     borrow_record(borrowed_, record);  // another thread may have used it meanwhile
   }
@@ -136,6 +138,9 @@ Failure Sender::wait_to_send(Lock& lock, const OutgoingRecord& record, std::size
   const Instant deadline = begin + settings_.block_max;
   while (true) {
     Failure failure = take_turn(lock, deadline);
+    if (!failure && is_closing_)
+      failure =
+          Problem{Scope::client, Cause::closed, "the producer is being closed", "create a new one"};
     if (!failure && is_transactional_) failure = need_transaction("send()");
     if (failure) return failure;
     if (!router_.knows(record)) {
@@ -279,6 +284,7 @@ Failure Sender::abort(Lock& lock, bool may_defer) {
 
 Failure Sender::close(Lock& lock, Duration timeout) {
   const Instant deadline = runtime_.now() + timeout;
+  is_closing_ = true;
   runtime_.set_cutoff(deadline);
   Failure failure;
   if (!runtime_.wait(lock, deadline, [this] { return !is_step_awaited_; }))
@@ -289,6 +295,7 @@ Failure Sender::close(Lock& lock, Duration timeout) {
   else if (!runtime_.monitor()->is_closed() && !is_transactional_)
     failure = *failure_;
   runtime_.stop(lock);
+  end_ = runtime_.failure();
   return after_closing(std::move(failure), is_transactional_
                                                ? "the transaction will not commit"
                                                : "at least one record was not written");

@@ -59,6 +59,7 @@ class Sender {
   bool is_open_ = false;  // as the application knows; the producer may have begun the next already
   bool is_step_running_ = false;
   bool is_step_awaited_ = false;
+  bool is_closing_ = false;
   // Of the open transaction, or else since the last flush(). Overlapping flushes all report it.
   std::shared_ptr<Failure> failure_ = std::make_shared<Failure>();
   Failure end_;  // why the producer is finished

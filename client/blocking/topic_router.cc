@@ -36,7 +36,7 @@ bool TopicRouter::knows(const OutgoingRecord& record) {
 }
 
 Failure TopicRouter::look_up(Lock& lock, const OutgoingRecord& record, Instant deadline) {
-  if (knows(record)) return {};
+  if (Failure failure = check_topic_name(record.topic); failure || knows(record)) return failure;
   const std::string& name = last_->chosen.topic;
   Lookups& lookups = last_->lookups;
   const Instant begin = runtime_.now();

@@ -171,7 +171,7 @@ Task<bool> GroupMember::has_stale_assignment() {
   if (!counts) co_return counts.error();
   if (partition_counts_.empty()) partition_counts_ = *counts;
   // Only once: the leader may see a topic that is denied to this member.
-  const bool had_missing = std::exchange(has_missing_, holds_missing_partition());
+  const bool had_missing = std::exchange(has_missing_, !is_leader() && holds_missing_partition());
   wants_rebalance_ = *counts != partition_counts_ || (has_missing_ && !had_missing);
   if (wants_rebalance_ || !std::exchange(may_inherit_, false)) co_return wants_rebalance_;
   const auto is_unassigned = [&](const std::string& topic) {

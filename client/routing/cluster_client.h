@@ -191,6 +191,7 @@ class ClusterClient {
   std::vector<std::weak_ptr<Connection>> own_connections_;
   std::vector<std::string> failed_;  // "host:port", who failed last at the end
   BufferPool batch_buffers_;
+  std::optional<Instant> refused_since_;  // the first refused login after the last accepted one
   std::int64_t features_epoch_ = -1;
   int transaction_version_ = 0;
   int closings_ = 0;  // how often close() was called

@@ -15,8 +15,8 @@ struct ClusterClientOptions {
   ConnectionOptions connection = {};
   Duration lookup_backoff = milliseconds(100);
   Duration metadata_max_age = std::chrono::minutes(5);  // see refresh_if_aged()
-  // For a service: once a login has worked, a refused one counts as cannot_connect.
-  bool retries_refused_logins = false;
+  // Once a login has worked, refused ones count as cannot_connect for this long.
+  Duration refused_login_grace{};
 };
 
 }  // namespace fencepost::client

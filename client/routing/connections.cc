@@ -157,12 +157,15 @@ Task<std::shared_ptr<Connection>> ClusterClient::open(std::vector<Address> serve
   if (!opened) {
     Error error = opened.error();
     // A broker that has just started may not have loaded the credentials that the others accepted.
-    if (error.kind == ErrorKind::refused && options.has_reached_cluster &&
-        options_.retries_refused_logins)
-      error.kind = ErrorKind::cannot_connect;
+    if (error.kind == ErrorKind::refused && options.has_reached_cluster) {
+      refused_since_ = refused_since_.value_or(clock_.now());
+      if (clock_.now() - *refused_since_ < options_.refused_login_grace)
+        error.kind = ErrorKind::cannot_connect;
+    }
     last_failure_ = {clock_.now(), error.text};
     co_return error;
   }
+  refused_since_.reset();
   Connection& broker = *opened.value();
   broker.set_throttle_handler(
       [this, name = broker.address()](Duration time) { note_throttling(name, time); });

@@ -32,8 +32,7 @@ class MetadataCache {
   bool follow_hint(const TopicPartition& partition, const Response& response, const Answer& answer,
                    std::int32_t failed_epoch) {
     if (answer.current_leader.leader_id < 0) return false;
-    for (const auto& it : response.node_endpoints)
-      brokers_.insert({it.node_id, {it.host, it.port}});
+    for (const auto& it : response.node_endpoints) brokers_[it.node_id] = {it.host, it.port};
     note_leader(partition, answer.current_leader.leader_id, answer.current_leader.leader_epoch);
     const std::optional<Leader> next = leader(partition);
     return next && next->epoch > failed_epoch;

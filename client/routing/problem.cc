@@ -53,6 +53,12 @@ Problem problem_of(Scope scope, const Error& error) {
   return {scope, is_retriable(error) ? Cause::passing : Cause::invalid, error.text};
 }
 
+Failure check_topic_name(std::string_view name) {
+  if (!name.empty() && name.size() <= 249) return {};
+  return Problem{Scope::topic, Cause::invalid,
+                 "a topic name has 1 to 249 bytes, not " + std::to_string(name.size())};
+}
+
 Problem wrong_call(std::string detail, const char* remedy) {
   return {Scope::call, Cause::invalid, std::move(detail), remedy};
 }

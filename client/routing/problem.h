@@ -46,5 +46,7 @@ bool is_worth_retrying(protocol::ErrorCode code);
 Problem problem_of(Scope scope, const std::string& step, protocol::ErrorCode code);
 Problem problem_of(Scope scope, const Error& error);
 Problem wrong_call(std::string detail, const char* remedy = nullptr);
+// Refuses a name that no topic can have, and that could fail a request shared with other topics.
+Failure check_topic_name(std::string_view name);
 
 }  // namespace fencepost::client

@@ -58,9 +58,10 @@ ConnectionOptions read_connection(SettingReader& reader) {
 }
 
 ClusterClientOptions read_cluster(SettingReader& reader) {
-  return {.connection = read_connection(reader),
-          .metadata_max_age = read_metadata_max_age(reader),
-          .retries_refused_logins = true};
+  ClusterClientOptions options{read_connection(reader)};
+  options.metadata_max_age = read_metadata_max_age(reader);
+  options.refused_login_grace = options.connection.request_timeout;
+  return options;
 }
 
 std::optional<TlsOptions> read_tls(SettingReader& reader) {

@@ -30,6 +30,7 @@ AsyncProcessor::AsyncProcessor(asio::any_io_executor executor, client::ClusterCl
       changed_(executor_),
       watch_ended_(executor_) {
   group_client.share_metadata_of(data_client);
+  services_->is_confirmed = [this] { return membership_.is_confirmed(); };
   services_->session_timeout = options_.membership.member.session_timeout;
 }
 

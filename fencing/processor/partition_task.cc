@@ -127,7 +127,8 @@ asio::awaitable<bool> PartitionTask::take_over() {
     co_return false;
   }
   const bool has_partition = co_await has_snapshot_partition();
-  if (!has_partition || is_stopping()) co_return false;
+  // The InitProducerId of a member whose session is over would fence its successor's producer.
+  if (!has_partition || is_stopping() || !services_->is_confirmed()) co_return false;
   steps_.reset();
   store_ = make_store_(recovery_.prepare());
   const Result<std::optional<TakenOver>> attempt = co_await recovery_.attempt(*store_);

@@ -61,7 +61,8 @@ struct TaskServices {
   client::WarningLimiter warnings;
   std::shared_ptr<StatusBoard> board;
   ProcessorCounters& counters;
-  Duration session_timeout = Duration::max();  // of the group, if there is one
+  Duration session_timeout = Duration::max();                // of the group, if there is one
+  std::function<bool()> is_confirmed = [] { return true; };  // as a member, by the coordinator
 };
 
 // Flushes that have failed since the last commit. A takeover follows each of them and looks like

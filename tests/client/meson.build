@@ -61,7 +61,8 @@ test('client simulation twice', client_simulation, timeout: 120,
   args: ['seed=2000', 'twice=1', exhaustive ? 'runs=40' : 'runs=2'])
 
 test('client in virtual time', executable('virtual_time_test', files(
+  'behaviours_test.cc',
   'billing_test.cc',
   'service_test.cc',
-), override_options: unoptimised, link_with: test_main,
+), override_options: unoptimised, link_with: [test_main, client_world],
   dependencies: [simulated_clients, catch2]), env: effort, timeout: 120)

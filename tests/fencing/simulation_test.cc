@@ -26,9 +26,11 @@ bool has_reached(const Findings& findings, std::string_view text) {
 // claim. To find a new seed, run `fencepost torture --simulated --runs 20000`, which prints the
 // first seed of each path, and take one whose plan reaches the path within a few runs here.
 Findings run_until_reached(std::uint64_t seed, const std::vector<std::string_view>& paths,
-                           const SimulationOptions& options = {}) {
+                           const SimulationOptions& options = {},
+                           const std::vector<Fault>& faults = {}) {
   constexpr int runs_max = 60;
   Plan plan = selected_plan(seed, options);
+  if (!faults.empty()) plan.faults = faults;
   INFO(describe_world(plan));
   for (int run = 0; run < runs_max; ++run, ++plan.seed) {
     Findings findings = run_plan(plan, options);
@@ -164,7 +166,15 @@ TEST_CASE("A fold that throws fails, whatever the seed's policy for bad records"
 }
 
 TEST_CASE("A worker does not exit when Kafka 4.0 or 4.1 fences its rejoin", "[simulation]") {
-  run_until_reached(68021, {"group: a joining member is fenced"});
+  // Its epoch has to rise twice while it misses the responses to its joins.
+  std::vector<Fault> faults;
+  for (int number = 1; number <= 4; ++number)
+    faults.push_back({.number = number,
+                      .kind = FaultKind::hold_response,
+                      .duration = std::chrono::seconds(3),
+                      .worker = 1,
+                      .trigger = protocol::ApiKey::consumer_group_heartbeat});
+  run_until_reached(68021, {"group: a joining member is fenced"}, {}, faults);
 }
 
 TEST_CASE("A worker does not exit when it emits to a partition that was just added",

@@ -33,6 +33,11 @@ class Writer {
     }
   }
 
+  void race_close() {
+    is_racing_close_ = true;
+    send_burst();
+  }
+
   void send_probes() {
     // From anywhere, because a small buffer takes only the first ones.
     std::vector<TopicPartition> all(history_.available.begin(), history_.available.end());
@@ -127,6 +132,7 @@ class Writer {
     const std::string text = "a valid record for " + sent.topic + " failed: " + status.text;
     if (sent.partition >= 0)
       return actor_.require(actor_.plan.is_disturbed(), "scope of a failure", text);
+    if (status.next == NextStep::close && is_racing_close_) return;
     const bool may_wait = actor_.program.time("max.block.ms") >= std::chrono::seconds(3) &&
                           actor_.program.number("buffer.memory") > 1'000'000;
     const bool has_one_bad_broker =
@@ -142,6 +148,7 @@ class Writer {
   int number_;
   RecordGenerator records_;
   std::list<Pending> pending_;
+  bool is_racing_close_ = false;
   bool has_failed_ = false;  // since the last flush
 };
 
@@ -206,7 +213,11 @@ void produce(Actor& actor) {
       if (!restarts) actor.sleep(0, 1'200 * threads);
     }
   });
-  close_producer(actor, producer);
+  actor.run_threads(threads, [&](int thread) {
+    if (thread == 0) return close_producer(actor, producer);
+    actor.sleep(0, 3);
+    writers.back().race_close();
+  });
   for (Writer& it : writers) it.collect();
 }
 
