@@ -14,7 +14,7 @@ struct Consumer::State {
   void close_quietly() {
     Lock lock = enter();
     // The exception may have interrupted the work on the last batch.
-    if (std::uncaught_exceptions() > exceptions_at_start) receiver.turn_off_auto_commit();
+    if (std::uncaught_exceptions() > exceptions_at_start) receiver.distrust_positions();
     const auto& warn = runtime.settings().on_warning;
     try {
       if (const Status closed = close(lock, std::chrono::seconds(30)); !closed)

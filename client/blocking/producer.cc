@@ -33,7 +33,13 @@ Delivery Producer::send(const OutgoingRecord& record) {
 
 Status Producer::flush() {
   Lock lock = state_->enter();
-  return status_of(state_->sender.flush(lock));
+  Status status = status_of(state_->sender.flush(lock));
+  // The failed record is gone, so a second flush() would succeed without it.
+  if (status.next == NextStep::retry) {
+    status.next = NextStep::verify;
+    status.text = "send the records again whose Delivery has failed: " + status.text;
+  }
+  return status;
 }
 
 Status Producer::begin() {

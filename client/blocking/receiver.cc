@@ -266,6 +266,8 @@ Failure Receiver::commit_positions(Lock& lock, Instant deadline) {
   if (Failure failure = needs_group("commit()")) return failure;
   if (subscription_ != nullptr && subscription_->in_callback == Change::lost)
     return lost_before_commit();
+  if (!are_positions_trusted_)
+    return wrong_call("nothing was committed: an exception may have interrupted the last batch");
   const Failure sought = await_seeks(lock, deadline);
   const Failure failure = await_commit(lock, assignment_.positions(false), deadline);
   return failure ? failure : sought;

@@ -28,7 +28,11 @@ class Receiver {
   Failure commit(Lock& lock, std::vector<CommittedOffset> offsets);
   Failure commit_positions(Lock& lock, Instant deadline);
   Failure committed(Lock& lock, const TopicPartition& partition, std::int64_t& offset);
-  void turn_off_auto_commit() { auto_commit_at_.reset(); }
+  // From now on, only explicit offsets are committed.
+  void distrust_positions() {
+    auto_commit_at_.reset();
+    are_positions_trusted_ = false;
+  }
 
   // The oldest of the generations that last assigned these partitions to this member.
   [[nodiscard]] GroupMetadata metadata_for(const std::vector<CommittedOffset>& offsets) const;
@@ -57,6 +61,7 @@ class Receiver {
   Committer committer_;
   std::shared_ptr<Subscription> subscription_;
   std::optional<Instant> auto_commit_at_;
+  bool are_positions_trusted_ = true;
   bool is_auto_committing_ = false;
   bool is_woken_ = false;
 };

@@ -184,6 +184,25 @@ TEST_CASE("Polling commits automatically, and an exception does not", "[consumer
   }
 }
 
+TEST_CASE("After an exception, on_revoked cannot commit the unfinished batch", "[consumer]") {
+  const ServedWorld world;
+  world.write(in_0, {"a"});
+  Status status;
+  try {
+    Consumer consumer(world.options({"group.id=g", "enable.auto.commit=false"}));
+    require_ok(
+        consumer.subscribe({"in"}, {.on_revoked = [&](auto&&) { status = consumer.commit(); }}));
+    read_values(consumer, 1);
+    require_ok(consumer.commit());
+    world.write(in_0, {"b"});
+    read_values(consumer, 1);
+    throw std::runtime_error("while working on b");
+  } catch (const std::runtime_error&) {
+    CHECK(status.next == NextStep::fix);
+    CHECK(world.committed_offset(in_0) == 1);
+  }
+}
+
 TEST_CASE("A kept batch is not overwritten by later large responses", "[consumer]") {
   const ServedWorld world;
   const auto value_at = [](std::int64_t offset) {

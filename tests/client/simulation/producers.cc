@@ -58,6 +58,7 @@ class Writer {
                                       [&] { return producer_.flush(); });
     collect();
     const bool has_failed = std::exchange(has_failed_, false);
+    actor_.require(status.next != NextStep::retry, "flush", "a repeated call would send nothing");
     if (!status) return;
     actor_.require(pending_.empty(), "flush", "it succeeded before a record had its result");
     actor_.require(!is_alone || !has_failed, "flush", "it succeeded although a send failed");

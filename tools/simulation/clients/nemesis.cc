@@ -66,7 +66,9 @@ asio::awaitable<void> Nemesis::sleep(Duration duration) {
 asio::awaitable<void> Nemesis::play(const Incident& it) {
   co_await sleep(it.start);
   // The logs can be read only while all brokers agree on which topics exist.
-  while (!doomed_topic_.empty()) co_await sleep(milliseconds(50));
+  // A broker that froze with an operator's request would carry it out after later ones.
+  while (!doomed_topic_.empty() || (it.harm == Harm::freeze_broker && admin_requests_ > 0))
+    co_await sleep(milliseconds(50));
   if (around_.on_trace) around_.trace("fault " + std::to_string(it.number) + ": " + to_string(it));
   Done harm = it.harm <= Harm::drop_requests        ? harm_process(it)
               : it.harm <= Harm::isolate_broker     ? harm_broker(it, it.broker)

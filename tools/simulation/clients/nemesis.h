@@ -84,6 +84,7 @@ class Nemesis {
   PartitionLogs logs_;
   std::string doomed_topic_;
   int running_ = 0;
+  int admin_requests_ = 0;  // in flight
 };
 
 }  // namespace fencepost::simulation

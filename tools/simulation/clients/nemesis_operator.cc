@@ -19,8 +19,10 @@ asio::awaitable<void> Nemesis::administer(Request request) {
     if (is_healthy(broker.id) && !broker.is_fenced) {
       const client::Address address = around_.world->bootstrap()[index];
       const auto connection = co_await admin_.connection_to(address, client::Purpose::data);
-      if (connection) {
+      if (connection && is_healthy(broker.id)) {
+        ++admin_requests_;
         const auto response = co_await connection.value()->call(request);
+        --admin_requests_;
         if (response) co_return;
       }
     }
