@@ -12,7 +12,7 @@ parsers = {
   'scenario': ['tools/scenario', ['parse/document', 'parse/parse_explore', 'parse/parse_header', 'parse/parse_steps', 'parser', 'parse/values', '../cli/scalars']],
   'jaas': ['client/settings', ['jaas']],
   'jks': ['client/settings', ['jks']],
-  'properties': ['client/settings', ['properties', 'text_file']],
+  'properties': ['client/settings', ['properties', '../../client/text/text_file']],
 }
 foreach target, parser : parsers
   parser_sources = []

@@ -41,7 +41,8 @@ class Writer {
   void send_probes() {
     // From anywhere, because a small buffer takes only the first ones.
     std::vector<TopicPartition> all(history_.available.begin(), history_.available.end());
-    std::ranges::rotate(all, all.begin() + actor_.dice.between(0, static_cast<int>(all.size())));
+    std::rotate(all.begin(), all.begin() + actor_.dice.between(0, static_cast<int>(all.size())),
+                all.end());
     for (const TopicPartition& it : all)
       if (it.topic != actor_.plan.output) send(it.topic, it.partition, {"probe", "", {}}, true);
   }
