@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "fencing/processor/byte_arena.h"
-#include "protocol/records/record_batch.h"
+#include "protocol/records/borrowed_bytes.h"
 
 namespace fencepost::fencing {
 
@@ -21,12 +21,6 @@ class PackedRecord {
   static Text view(const protocol::OptionalBytes& bytes) {
     if (!bytes) return std::nullopt;
     return std::string_view(reinterpret_cast<const char*>(bytes->data()), bytes->size());
-  }
-  // Makes `bytes` refer to the text without owning it.
-  static void borrow(protocol::OptionalBytes& bytes, const Text& text) {
-    if (!text) return bytes.reset();
-    bytes.emplace(nullptr,
-                  ByteView(reinterpret_cast<const std::uint8_t*>(text->data()), text->size()));
   }
 
   PackedRecord(ByteArena& arena, std::int64_t timestamp, const Text& key, const Text& value,
@@ -57,25 +51,20 @@ class PackedRecord {
   // Into a Record or a NewRecord, which borrows the bytes. Reusing one saves its allocations.
   void unpack(auto& record) const {
     const char* at = begin_;
-    borrow(record.key, take_text(at));
-    borrow(record.value, take_text(at));
+    protocol::borrow_text(record.key, take_text(at));
+    protocol::borrow_text(record.value, take_text(at));
     record.timestamp = take<std::int64_t>(at);
     record.headers.resize(take<Length>(at));
     for (protocol::RecordHeader& it : record.headers) {
       if (const std::string_view name = take_text(at).value_or(""); it.key != name) it.key = name;
-      borrow(it.value, take_text(at));
+      protocol::borrow_text(it.value, take_text(at));
     }
   }
   // A copy that owns its bytes.
   [[nodiscard]] protocol::NewRecord copy() const {
-    const auto own = [](protocol::OptionalBytes& bytes) {
-      if (bytes) bytes = SharedBytes::copy_of(bytes->view());
-    };
     protocol::NewRecord record;
     unpack(record);
-    own(record.key);
-    own(record.value);
-    for (protocol::RecordHeader& it : record.headers) own(it.value);
+    protocol::take_ownership(record);
     return record;
   }
 

@@ -1,27 +1,20 @@
 // How a Sender takes a record: at once, after a wait, or not at all.
 #include "client/blocking/sender.h"
 #include "client/blocking/statuses.h"
+#include "protocol/records/borrowed_bytes.h"
 
 namespace fencepost::client {
 
 namespace {
 
-void borrow_bytes(protocol::OptionalBytes& to, const NullableBytes& from) {
-  if (from.has_value())
-    to.emplace(nullptr,
-               ByteView(reinterpret_cast<const std::uint8_t*>(from->data()), from->size()));
-  else
-    to.reset();
-}
-
 void borrow_record(protocol::NewRecord& to, const OutgoingRecord& from) {
   to.timestamp = from.timestamp.value_or(protocol::no_timestamp);
-  borrow_bytes(to.key, from.key);
-  borrow_bytes(to.value, from.value);
+  protocol::borrow_text(to.key, from.key);
+  protocol::borrow_text(to.value, from.value);
   to.headers.resize(from.headers.size());
   for (std::size_t i = 0; i < from.headers.size(); ++i) {
     to.headers[i].key = from.headers[i].key;
-    borrow_bytes(to.headers[i].value, from.headers[i].value);
+    protocol::borrow_text(to.headers[i].value, from.headers[i].value);
   }
 }
 

@@ -1,6 +1,6 @@
 #include "client/blocking/unrouted_records.h"
 
-#include "client/consumer/record_cursor.h"
+#include "protocol/records/borrowed_bytes.h"
 
 namespace fencepost::client {
 
@@ -12,15 +12,11 @@ OutgoingRecord UnroutedRecords::Entry::address() const {
 
 void UnroutedRecords::add(const OutgoingRecord& address, const protocol::NewRecord& borrowed,
                           DeliveryCallback callback) {
-  const std::int64_t timestamp =
-      address.timestamp.value_or(to_timestamp(runtime_.clock().wall_time()));
-  const protocol::Record copy =
-      owning_copy({0, timestamp, borrowed.key, borrowed.value, borrowed.headers});
-  entries_.push_back({std::string(address.topic),
-                      address.partition,
-                      {timestamp, copy.key, copy.value, copy.headers},
-                      std::move(callback),
-                      runtime_.now()});
+  protocol::NewRecord copy = borrowed;
+  protocol::take_ownership(copy);
+  copy.timestamp = address.timestamp.value_or(to_timestamp(runtime_.clock().wall_time()));
+  entries_.push_back({std::string(address.topic), address.partition, std::move(copy),
+                      std::move(callback), runtime_.now()});
   bytes_ += size_of(borrowed);
   router_.start_lookup(runtime_.now() + timeout_);
   if (!router_.is_looking_up())

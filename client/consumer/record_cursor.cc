@@ -2,22 +2,9 @@
 
 #include <utility>
 
+#include "protocol/records/borrowed_bytes.h"
+
 namespace fencepost::client {
-
-namespace {
-
-void borrow(protocol::OptionalBytes& bytes, const std::optional<ByteView>& view) {
-  if (view.has_value())
-    bytes.emplace(nullptr, *view);
-  else
-    bytes.reset();
-}
-
-void take_ownership(protocol::OptionalBytes& bytes) {
-  if (bytes.has_value()) bytes = SharedBytes::copy_of(bytes->view());
-}
-
-}  // namespace
 
 Result<void> RecordCursor::open(const protocol::RecordBatchView& batch, protocol::Codecs* codecs,
                                 std::size_t unpacked_bytes_max) {
@@ -43,8 +30,8 @@ const protocol::Record* RecordCursor::as_record(const protocol::RecordView* view
   if (view == nullptr) return nullptr;
   record_.offset = view->offset;
   record_.timestamp = view->timestamp;
-  borrow(record_.key, view->key);
-  borrow(record_.value, view->value);
+  protocol::borrow(record_.key, view->key);
+  protocol::borrow(record_.value, view->value);
   if (view->header_count > 0 || !record_.headers.empty()) read_headers(*view);
   return &record_;
 }
@@ -61,15 +48,13 @@ void RecordCursor::read_headers(const protocol::RecordView& view) {
   for (protocol::RecordHeader& header : headers) {
     const std::string_view key = as_text(read_header_part(at).value_or(ByteView()));
     if (header.key != key) header.key = key;
-    borrow(header.value, read_header_part(at));
+    protocol::borrow(header.value, read_header_part(at));
   }
 }
 
 protocol::Record owning_copy(const protocol::Record& record) {
   protocol::Record copy = record;
-  take_ownership(copy.key);
-  take_ownership(copy.value);
-  for (protocol::RecordHeader& header : copy.headers) take_ownership(header.value);
+  protocol::take_ownership(copy);
   return copy;
 }
 

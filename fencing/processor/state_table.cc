@@ -323,8 +323,8 @@ std::vector<PackedRecord> StateTable::changes(const Uuid& input_id, ByteArena& a
     const Entry& entry = *list[index].entry;
     const bool has_timer = entry.timer_ms != no_timer;
     format_source(source, offset, list[index].source.leader_epoch, topic_id);
-    PackedRecord::borrow(headers[0].value, source);
-    if (has_timer) PackedRecord::borrow(headers[1].value, timer = std::to_string(entry.timer_ms));
+    protocol::borrow_text(headers[0].value, source);
+    if (has_timer) protocol::borrow_text(headers[1].value, timer = std::to_string(entry.timer_ms));
     records.emplace_back(arena, protocol::no_timestamp, entry.key,
                          entry.is_removed ? KeyState() : entry.value,
                          std::span(headers.data(), has_timer ? 2 : 1));
