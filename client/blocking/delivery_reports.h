@@ -33,6 +33,7 @@ class DeliveryReports {
   void abandon();
 
   [[nodiscard]] std::size_t due_count() const { return due_count_; }
+  [[nodiscard]] bool is_serving() const { return is_serving_; }
   // Waits until the deadline for another thread's callbacks, and then runs those that are due
   // without the lock. Returns their number.
   std::size_t serve(Lock& lock, Instant deadline);

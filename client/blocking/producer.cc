@@ -32,6 +32,9 @@ struct Producer::State {
         timeout.value_or(runtime.settings().sender.producer.pipeline.delivery_timeout);
     const Failure failure = sender.flush(lock, timeout);
     sender.reports().serve(lock, deadline);
+    // After a success, the caller may destroy what its callbacks use.
+    if (!failure && sender.reports().is_serving())
+      return status_of(Problem{.detail = "another thread is still in a delivery callback"});
     return status_of(failure);
   }
 

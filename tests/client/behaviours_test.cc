@@ -331,6 +331,25 @@ TEST_CASE_METHOD(Scene, "A poll may wait longer than the poll interval and the r
   });
 }
 
+TEST_CASE_METHOD(Scene, "flush() succeeds only after the callbacks of all threads",
+                 "[behaviours]") {
+  const auto timeout = std::chrono::milliseconds(GENERATE(range(0, 3'000, 400)));
+  play([&] {
+    Producer producer(options());
+    bool has_run = false;
+    producer.send({"one", "k", "v"}, [&](const DeliveryReport&) {
+      self->sleep(2s);
+      has_run = true;
+    });
+    const auto flush = [&] {
+      self->sleep(1s);
+      const Status status = producer.flush(timeout);
+      CHECK(status.next == (has_run ? NextStep::none : NextStep::retry));
+    };
+    self->run_threads({[&] { (void)producer.poll(1s); }, flush});
+  });
+}
+
 TEST_CASE_METHOD(Scene, "A callback may pause and throw, but not assign", "[behaviours]") {
   play([&] {
     write({"a"});
