@@ -105,9 +105,10 @@ CallOptions MembershipState::next_heartbeat() {
 void MembershipState::look_for_stall() {
   if (!is_poll_overdue() || std::exchange(last_poll_before_stall, polled_at) == polled_at) return;
   cluster.warn("stall",
-               "poll() was not called within max.poll.interval.ms, so this member of group " +
+               "the application was busy for max.poll.interval.ms, so this member of group " +
                    shown.group_id +
-                   " gives up its partitions; lower max.poll.records, or raise the interval");
+                   " gives up its partitions; raise the interval, or do less in one fold or "
+                   "between two calls of poll()");
   must_leave = true;
   note_loss();
 }
