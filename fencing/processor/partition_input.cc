@@ -7,7 +7,7 @@ namespace fencepost::fencing {
 namespace {
 
 // A group is large enough to be worth handing to another thread.
-constexpr std::int64_t groups_bytes_max = 4 << 20;  // of all partitions
+constexpr std::int64_t groups_bytes_max = 24 << 20;  // of all partitions
 constexpr std::int64_t group_bytes_min = 4 << 10;
 constexpr std::int64_t group_bytes_max = 512 << 10;
 constexpr std::size_t prefetched_keys = 32;

@@ -6,7 +6,9 @@ namespace fencepost::fencing {
 
 namespace {
 
-constexpr Duration turn_time = milliseconds(10);
+// On a backlog, a partition may get one turn for each flush. Shorter turns then write more
+// snapshots, because fewer keys repeat.
+constexpr Duration turn_time = milliseconds(40);
 // After this, the memory is taken to be held by partitions that cannot commit.
 constexpr Duration memory_wait_max = std::chrono::seconds(2);
 
