@@ -124,22 +124,31 @@ class Processor::Runtime {
     return {};
   }
 
+  bool is_missing(const std::string& topic) {
+    return client::is_missing(data_client_->metadata().why_leaderless({topic}));
+  }
+
   // Brokers that start with the application get the request timeout to come up.
   client::Task<void> check_topic(std::string topic) {
     const Duration patience = data_client_->options().connection.request_timeout;
-    client::Backoff backoff({.time_max = patience,
-                             .backoff_first = start_backoff,
-                             .backoff_max = start_backoff,
-                             .repeat_unknown_outcome = true},
-                            clock_.now(), data_client_->seed());
+    client::RetryPolicy policy{.time_max = patience,
+                               .backoff_first = start_backoff,
+                               .backoff_max = start_backoff,
+                               .repeat_unknown_outcome = true};
+    policy.missing_max = TopicWatch::new_topic_delay;
+    client::Backoff backoff(policy, clock_.now(), data_client_->seed());
     for (bool is_first = true;; is_first = false) {
       const Result<PartitionCounts> counts =
           co_await count_partitions(*data_client_, options_.input, topic);
       if (counts) co_return Result<void>();
-      const std::optional<Instant> again = backoff.after(counts.error(), clock_.now());
+      const bool may_be_new =
+          !is_retriable(counts.error()) && (is_missing(options_.input) || is_missing(topic));
+      const std::optional<Instant> again =
+          may_be_new ? backoff.after(protocol::ErrorCode::unknown_topic_or_partition, clock_.now())
+                     : backoff.after(counts.error(), clock_.now());
       if (!again) co_return counts.error();
       board_->set_error(counts.error().text);
-      if (is_first)
+      if (is_first && !may_be_new)
         options_.log(LogLevel::warning, counts.error().text + "; waiting up to " +
                                             std::to_string(to_milliseconds(patience)) +
                                             " ms for a broker");
@@ -147,7 +156,7 @@ class Processor::Runtime {
     }
   }
 
-  // A mistyped topic fails at once; outages after the start are waited out.
+  // A mistyped topic fails the start; outages after the start are waited out.
   client::Task<void> check_and_process() {
     Result<void> checked = co_await check_topic(options_.snapshots);
     if (checked && !options_.dead_letters.empty())

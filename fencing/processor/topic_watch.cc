@@ -14,8 +14,6 @@ namespace {
 
 constexpr std::int64_t keep_alive_ms_max = 3'600'000;
 constexpr std::int64_t keep_alive_ms_min = 250;
-// Brokers hear of a new topic at different times.
-constexpr Duration new_topic_delay = std::chrono::seconds(3);
 constexpr std::string_view offsets_expiry_key = "offsets.retention.minutes";
 constexpr std::string_view id_expiry_key = "transactional.id.expiration.ms";
 

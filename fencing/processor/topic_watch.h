@@ -16,6 +16,8 @@ namespace fencepost::fencing {
 class TopicWatch {
  public:
   static constexpr Duration interval = std::chrono::seconds(30);
+  // Brokers hear of a new topic at different times.
+  static constexpr Duration new_topic_delay = std::chrono::seconds(3);
 
   // Uses the group, the topic names and the safety policy of `owner`.
   TopicWatch(const asio::any_io_executor& executor, client::ClusterClient& cluster,

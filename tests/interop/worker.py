@@ -18,6 +18,7 @@ import urllib.request
 
 import cases
 from cluster_process import ClusterProcess
+from control import ControlledCluster
 from wire_client import WireClient
 
 
@@ -126,6 +127,12 @@ def waits_for_a_late_broker(fencepost):
     worker.read_until("taken over")
 
 
+def waits_for_a_new_topic(fencepost):
+    cluster = ControlledCluster(fencepost, "--topic=in", "--topic=state")
+    cluster.post("/v1/faults", action="error", api="Metadata", error="UNKNOWN_TOPIC_OR_PARTITION", count=3)
+    Worker(fencepost, cluster.address[1]).read_until("taken over")
+
+
 def two_signals_at_once_still_commit(fencepost):
     cluster = start_cluster(fencepost)
     worker = Worker(fencepost, cluster.address[1])
@@ -178,6 +185,7 @@ if __name__ == "__main__":
         paused_partition_is_unhealthy,
         clock_problem_is_named,
         waits_for_a_late_broker,
+        waits_for_a_new_topic,
         two_signals_at_once_still_commit,
         wrong_options_are_named,
         compressed_input_is_decoded_lazily,
