@@ -68,6 +68,12 @@ def case_fault_names() -> None:
     assert "disconnect:after:Produce" not in listed, listed
 
 
+def case_slow_first_observation() -> None:
+    observe = "test -e {shared}/seen || { touch {shared}/seen; sleep 11; }"
+    text = check(f"--timeout 20s --observe '{observe}'", ["sh", "-c", "exit 4"], 3)
+    assert "never connected: it exits with code 4" in text, text
+
+
 def case_never_connected() -> None:
     text = check("--junit never.xml", ["sh", "-c", 'echo "$0 $1"; exit 4', "[1,2]", "{bootstrap}"], 3)
     assert "never connected: it exits with code 4: [1,2] 127.0.0.1:" in text, text

@@ -149,6 +149,7 @@ Result<void> Supervisor::launch(Slot slot) {
   if (!started) return started.error();
   instance.process = std::move(*started);
   instance.start_at = now_;
+  if (!first_start_) first_start_ = now_;
   note_(instance.name, "starts");
   return {};
 }

@@ -34,6 +34,8 @@ class Supervisor {
   Result<void> update();
 
   [[nodiscard]] Duration now() const { return now_; }
+  // Since the first process started. --observe runs before that.
+  [[nodiscard]] Duration age() const { return now_ - first_start_.value_or(now_); }
   // The real time in which the check itself was not running, and served no requests.
   [[nodiscard]] Duration paused_for() const { return paused_for_; }
   // The name of the slot's process; empty if it has none.
@@ -97,6 +99,7 @@ class Supervisor {
   Usage usage_;  // total times, and the peak of memory
 
   Duration now_{};
+  std::optional<Duration> first_start_;
   Duration paused_for_{};
   double clock_rate_ = 1;
   Instant updated_at_;

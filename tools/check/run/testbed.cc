@@ -384,7 +384,7 @@ std::string Testbed::program_failure() const {
     return observer_.login_problem();
   if (!has_connected && supervisor_.exit_count() >= 3)
     return "the program never connected: it " + supervisor_.last_exit();
-  if (!has_connected && supervisor_.now() >= timeout() / 2)
+  if (!has_connected && supervisor_.age() >= timeout() / 2)
     return "the program never connected; it must use BOOTSTRAP_SERVERS or {bootstrap}, without TLS";
   if (is_crash_looping())
     return "the program never caught up: again and again it " + supervisor_.last_exit();
