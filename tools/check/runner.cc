@@ -242,6 +242,13 @@ TrialResult Runner::explain(const SavedRun& saved, Status status, const Profile&
   result.dead_letters = run.dead_letters;
   result.written_topics = run.profile.written_topics;
   result.contested_ids = run.profile.contested_ids;
+  // A busy trial is timed in tens of milliseconds.
+  if (status == Status::passed && has_action(run.injected, Action::busy) && !kafka_ &&
+      run.pause > Duration())
+    result.warning = fmt::format(
+        "the machine was overloaded in {}, so the fault may have missed the program's work; repeat "
+        "that trial with --only",
+        result.name);
   if (status == Status::passed || (status == Status::not_reached && !run.problem)) return result;
   if (!run.findings.empty()) {
     result.findings = run.findings;
