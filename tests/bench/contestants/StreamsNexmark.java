@@ -10,6 +10,7 @@ import org.apache.kafka.streams.kstream.*;
 import org.apache.kafka.streams.processor.api.*;
 import org.apache.kafka.streams.state.*;
 import org.apache.kafka.streams.state.BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers;
+import org.apache.kafka.streams.state.BuiltInDslStoreSuppliers.RocksDBDslStoreSuppliers;
 
 public class StreamsNexmark {
   static final Duration WINDOW = Duration.ofSeconds(10), SLIDE = Duration.ofSeconds(5);
@@ -104,7 +105,8 @@ public class StreamsNexmark {
         "bootstrap.servers", args[0], "application.id", args[1], "state.dir", args[2],
         "processing.guarantee", "exactly_once_v2", "batch.size", "1000000", "max.poll.records", "10000",
         "default.key.serde", Serdes.StringSerde.class, "default.value.serde", Serdes.StringSerde.class,
-        "dsl.store.suppliers.class", InMemoryDslStoreSuppliers.class)));
+        // The in-memory session store is slow with this many open sessions.
+        "dsl.store.suppliers.class", args[3].equals("11") ? RocksDBDslStoreSuppliers.class : InMemoryDslStoreSuppliers.class)));
     streams.setStateListener((now, before) -> {
       if (now == KafkaStreams.State.RUNNING) System.out.println("taken over");
       if (now == KafkaStreams.State.ERROR) Runtime.getRuntime().halt(1);
