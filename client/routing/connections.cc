@@ -222,16 +222,20 @@ std::vector<Address> ClusterClient::candidates() const {
     if (key.second == Purpose::data && slot->is_open()) add(key.first);
   for (const auto& [node, address] : brokers()) add(address);
   for (const Address& address : bootstrap_) add(address);
-  std::ranges::stable_sort(known, {}, [this](const Address& it) {
+  // A rank depends on the clock, so it is taken once: a sort needs keys that do not change.
+  std::multimap<std::pair<bool, std::ptrdiff_t>, Address> ranked;
+  for (const Address& it : std::exchange(known, {})) {
     const auto found = std::ranges::find(failed_, to_string(it));
     const auto slot = slots_.find(SlotKey(it, Purpose::data));
     const bool is_slow =
         slot != slots_.end() &&
         (slot->second->is_open() ? slot->second->connection->longest_wait() >= slow_response
                                  : clock_.now() < slot->second->unreachable_until);
-    return std::pair(is_slow || metadata_->has_departed(it, clock_.now()),
-                     found == failed_.end() ? 0 : found - failed_.begin() + 1);
-  });
+    ranked.emplace(std::pair(is_slow || metadata_->has_departed(it, clock_.now()),
+                             found == failed_.end() ? 0 : found - failed_.begin() + 1),
+                   it);
+  }
+  for (auto& [rank, address] : ranked) known.push_back(std::move(address));
   return known;
 }
 

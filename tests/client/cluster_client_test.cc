@@ -429,6 +429,26 @@ TEST_CASE("A broker that hangs holds up many callers no longer than one", "[clie
   CHECK(world.clock.now() - begin == std::chrono::seconds(30));
 }
 
+// Virtual time stands still within a handler, but real time does not.
+TEST_CASE("A broker may become slow between any two readings of the clock", "[client]") {
+  struct JumpingClock : ManualClock {
+    Instant now() const override {
+      return ManualClock::now() + (--readings_left < 0 ? slow_response : Duration());
+    }
+    mutable int readings_left = 1'000'000;
+  } clock;
+  World world;
+  world.broker.on_raw(ApiKey::metadata, [](const auto&) { return Answer{}; });
+  ClusterClient cluster(world.transport, clock, {{"b", 1}, {"b", 2}, {"b", 3}});
+  const auto silent = world.start(cluster.call_any(MetadataRequest()));
+  world.settle();
+  clock.readings_left = GENERATE(range(0, 20));
+  const std::string chosen = world.run(cluster.any_connection()).value()->address();
+  CHECK((chosen == "b:1" || chosen == "b:2"));
+  cluster.close();
+  CHECK(!world.finish(silent).ok());
+}
+
 TEST_CASE("A broker that two callers have found down is not the first to be asked next",
           "[client]") {
   World world;
