@@ -23,7 +23,7 @@ subdir('scenario/explore')
 subdir('scenario/kafka')
 subdir('scenario/guest')
 scenario_dependencies = [minibroker_server, client, fencing, real_cluster_dependencies,
-  dependency('fmt'), dependency('yaml-cpp'), dependency('nlohmann_json')]
+  dependency('fmt'), dependency('yaml-cpp'), dependency('nlohmann_json'), dependency('re2')]
 # The tables have names of their own for the types of arguments.
 verbs_lib = static_library('verbs', 'scenario/verbs/actor_verb_table.cc', 'scenario/verbs/verbs.cc',
   'scenario/verbs/operator_verb_table.cc', 'scenario/verbs/processor_verb_table.cc',
@@ -40,6 +40,7 @@ command_parts_sources = files(
   'txn/group_summary.cc',
   'txn/summaries.cc',
   'txn/group_check.cc',
+  'txn/name_filter.cc',
   'txn/tables.cc',
   'txn/two_phase.cc',
   'wire/batch_json.cc',

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "client/admin/concurrently.h"
+#include "client/admin/coordinator_batches.h"
 #include "client/admin/partitions.h"
 #include "client/group/group_member.h"
 #include "client/routing/explained.h"
@@ -22,18 +23,24 @@ protocol::ErrorCode group_error(const protocol::OffsetFetchResponse& response) {
   return response.error_code;
 }
 
+// No partitions stand for all that have an offset.
+template <class Topics>
+void list_wanted(const std::set<TopicPartition>& partitions, std::optional<Topics>& topics) {
+  topics.reset();
+  for (const TopicPartition& it : partitions) {
+    if (!topics) topics.emplace();
+    if (topics->empty() || topics->back().name != it.topic) topics->emplace_back().name = it.topic;
+    topics->back().partition_indexes.push_back(it.partition);
+  }
+}
+
 // Fetches stable offsets for `partitions`, or all committed offsets if it is empty.
 Task<std::vector<FetchedOffset>> sample_offsets(ClusterClient& cluster, std::string group,
                                                 std::set<TopicPartition> partitions) {
   protocol::OffsetFetchRequest request;
   request.group_id = group;
   request.require_stable = !partitions.empty();
-  for (const TopicPartition& it : partitions) {
-    if (request.topics->empty() || request.topics->back().name != it.topic)
-      request.topics->emplace_back().name = it.topic;
-    request.topics->back().partition_indexes.push_back(it.partition);
-  }
-  if (partitions.empty()) request.topics.reset();
+  list_wanted(partitions, request.topics);
   RetryPolicy policy;
   policy.time_max = cluster.options().connection.request_timeout;
   policy.repeat_unknown_outcome = true;
@@ -77,16 +84,62 @@ asio::awaitable<void> add_sampled_offsets(ClusterClient& cluster, std::string gr
     *result = fetched.error();
 }
 
+// The partitions to ask for, by the index of the query. Either all sets are empty, or none.
+using WantedOffsets = std::map<std::size_t, std::set<TopicPartition>>;
+using OffsetsOfGroups = std::vector<Result<CommittedOffsets>>;
+
+// Removes the groups that it has settled from `wanted`. Before Kafka 3.0 it sends nothing.
+asio::awaitable<void> add_batch_offsets(ClusterClient& cluster, const CoordinatorBatch* batch,
+                                        WantedOffsets* wanted, OffsetsOfGroups* results) {
+  protocol::OffsetFetchRequest request;
+  for (const auto& entry : batch->groups) {
+    request.groups.emplace_back().group_id = entry.first;
+    request.require_stable = !wanted->at(entry.second).empty();
+    list_wanted(wanted->at(entry.second), request.groups.back().topics);
+  }
+  CallOptions options;
+  options.version_max = last_single_group_offset_fetch + 1;
+  auto response = co_await batch->call(cluster, std::move(request), options);
+  if (!response) co_return;
+  for (auto& group : response->groups) {
+    const auto asked = batch->groups.find(group.group_id);
+    if (asked == batch->groups.end() || group.error_code != protocol::ErrorCode::none) continue;
+    protocol::OffsetFetchResponse own;
+    own.groups.push_back(std::move(group));
+    store_offsets(fetched_offsets(own), *(*results)[asked->second]);
+    wanted->erase(asked->second);
+  }
+}
+
+asio::awaitable<void> add_wanted_offsets(ClusterClient& cluster,
+                                         const std::vector<OffsetsQuery>* queries,
+                                         WantedOffsets wanted, OffsetsOfGroups* results) {
+  std::vector<CoordinatorBatch> batches;
+  for (const auto& entry : wanted) {
+    const OffsetsQuery& query = (*queries)[entry.first];
+    add_to_batch(cluster, query.group, query.listed_by, entry.first, batches);
+  }
+  const IndexedJob together = [&](std::size_t i) {
+    return add_batch_offsets(cluster, &batches[i], &wanted, results);
+  };
+  co_await run_concurrently(batches.size(), together);
+  std::vector<std::size_t> left;
+  left.reserve(wanted.size());
+  for (const auto& entry : wanted) left.push_back(entry.first);
+  const IndexedJob alone = [&](std::size_t i) {
+    return add_sampled_offsets(cluster, (*queries)[left[i]].group, wanted.at(left[i]),
+                               &(*results)[left[i]]);
+  };
+  co_await run_concurrently(left.size(), alone);
+}
+
 using TopicsByName =
     std::map<std::string, const protocol::MetadataResponse::MetadataResponseTopic*>;
 
 // A fetch of all offsets leaves out a partition whose first offset is still pending, so every
-// partition of the group's topics is asked for.
-asio::awaitable<void> add_unstable_offsets(ClusterClient& cluster, const OffsetsQuery* query,
-                                           const TopicsByName* topics,
-                                           Result<CommittedOffsets>* result) {
-  if (!result->ok()) co_return;
-  CommittedOffsets& offsets = **result;
+// partition of the group's topics is asked for. Returns them, and adds those that the group reads.
+std::set<TopicPartition> add_topic_partitions(const OffsetsQuery* query, const TopicsByName* topics,
+                                              CommittedOffsets& offsets) {
   std::set<TopicPartition> wanted = offsets.partitions;
   std::set<std::string> names = query->subscribed;
   for (const TopicPartition& it : wanted) names.insert(it.topic);
@@ -102,7 +155,7 @@ asio::awaitable<void> add_unstable_offsets(ClusterClient& cluster, const Offsets
       if (is_read) offsets.partitions.insert({name, it.partition_index});
     }
   }
-  if (!wanted.empty()) co_await add_sampled_offsets(cluster, query->group, wanted, result);
+  return wanted;
 }
 
 }  // namespace
@@ -110,14 +163,15 @@ asio::awaitable<void> add_unstable_offsets(ClusterClient& cluster, const Offsets
 Task<std::vector<Result<CommittedOffsets>>> fetch_offsets_of_groups(
     ClusterClient& cluster, std::vector<OffsetsQuery> queries) {
   std::vector<Result<CommittedOffsets>> results(queries.size(), CommittedOffsets());
-  const IndexedJob fetch_all = [&](std::size_t i) {
+  WantedOffsets wanted;
+  for (std::size_t i = 0; i < queries.size(); ++i) {
     results[i]->partitions = queries[i].assigned;
-    return add_sampled_offsets(cluster, queries[i].group, {}, &results[i]);
-  };
-  co_await run_concurrently(queries.size(), fetch_all);
+    wanted.try_emplace(i);
+  }
+  co_await add_wanted_offsets(cluster, &queries, wanted, &results);
   std::set<std::string> names;
   for (std::size_t i = 0; i < queries.size(); ++i) {
-    if (!results[i]) continue;
+    if (!results[i] || !queries[i].finds_unstable) continue;
     names.insert(queries[i].subscribed.begin(), queries[i].subscribed.end());
     for (const TopicPartition& it : results[i]->partitions) names.insert(it.topic);
   }
@@ -127,10 +181,12 @@ Task<std::vector<Result<CommittedOffsets>>> fetch_offsets_of_groups(
   if (!metadata) co_return metadata.error();
   TopicsByName topics;
   for (const auto& topic : metadata->topics) topics[topic.name.value_or("")] = &topic;
-  const IndexedJob fetch_stable = [&](std::size_t i) {
-    return add_unstable_offsets(cluster, &queries[i], &topics, &results[i]);
-  };
-  co_await run_concurrently(queries.size(), fetch_stable);
+  for (std::size_t i = 0; i < queries.size(); ++i) {
+    if (results[i].ok() && queries[i].finds_unstable)
+      wanted[i] = add_topic_partitions(&queries[i], &topics, *results[i]);
+    if (wanted[i].empty()) wanted.erase(i);
+  }
+  co_await add_wanted_offsets(cluster, &queries, wanted, &results);
   co_return results;
 }
 

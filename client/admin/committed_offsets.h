@@ -28,12 +28,15 @@ Task<CommittedOffsets> fetch_committed_offsets(ClusterClient& cluster, std::stri
 struct OffsetsQuery {
   std::string group;
   std::set<TopicPartition> assigned;
-  std::set<std::string> subscribed;     // all partitions of these topics are listed
-  bool reads_committed_topics = false;  // so are those of every topic with a committed offset
+  std::set<std::string> subscribed;       // all partitions of these topics are listed
+  bool reads_committed_topics = false;    // so are those of every topic with a committed offset
+  std::optional<Address> listed_by = {};  // see GroupDescription
+  bool finds_unstable = true;  // if false, only assigned and committed partitions are listed
 };
 
-// The same for many groups at once, in order, with one Metadata request. A subscribed topic that
-// cannot be described is a failure of its partition -1. Errors: those of a Metadata request.
+// The same for many groups at once, in order, with one Metadata request and two OffsetFetch
+// requests for each known coordinator (KIP-709). A subscribed topic that cannot be described is a
+// failure of its partition -1. Errors: those of a Metadata request.
 Task<std::vector<Result<CommittedOffsets>>> fetch_offsets_of_groups(
     ClusterClient& cluster, std::vector<OffsetsQuery> queries);
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "client/admin/concurrently.h"
+#include "client/admin/coordinator_batches.h"
 #include "client/admin/partitions.h"
 #include "client/group/range_assignor.h"
 #include "client/routing/explained.h"
@@ -50,6 +51,8 @@ GroupDescription description_of(const protocol::ConsumerGroupDescribeResponse::D
   GroupDescription group;
   group.group = it.group_id;
   group.type = "consumer";
+  group.error_code = it.error_code;
+  if (it.error_code != protocol::ErrorCode::none) return group;
   group.state = it.group_state;
   group.group_epoch = it.group_epoch;
   group.assignment_epoch = it.assignment_epoch;
@@ -121,7 +124,11 @@ asio::awaitable<void> list_groups_of(ClusterClient& cluster, std::int32_t broker
     }
     if (response->error_code != protocol::ErrorCode::none)
       listing->gaps.push_back(error_of(step, response->error_code));
-    for (const auto& it : response->groups) listing->groups.push_back(description_of(it));
+    const auto broker = cluster.brokers().find(broker_id);
+    for (const auto& it : response->groups) {
+      listing->groups.push_back(description_of(it));
+      if (broker != cluster.brokers().end()) listing->groups.back().listed_by = broker->second;
+    }
     co_return;
   }
 }
@@ -136,6 +143,59 @@ Task<void> require_all_groups_visible(ClusterClient& cluster) {
     co_return Result<void>();
   co_return Error{ErrorKind::refused,
                   "ACLs may hide groups; grant this user DESCRIBE on all groups"};
+}
+
+// Whether the response means that the group has another type, or does not exist. Any other error is
+// a refusal, such as TOPIC_AUTHORIZATION_FAILED when a member has a hidden topic (KAFKA-18813).
+bool is_denied(const GroupDescription& group) {
+  return group.error_code == protocol::ErrorCode::group_id_not_found ||
+         group.error_code == protocol::ErrorCode::unsupported_version || group.state == "Dead";
+}
+
+enum class DescribeApi { consumer, classic, list };
+
+bool may_describe(DescribeApi api, const std::string& type) {
+  if (type.empty()) return api != DescribeApi::list;
+  if (type == "consumer") return api == DescribeApi::consumer;
+  return api == (type == "classic" ? DescribeApi::classic : DescribeApi::list);
+}
+
+using DescriptionsByIndex = std::map<std::size_t, Result<GroupDescription>>;
+
+asio::awaitable<void> describe_batch(ClusterClient& cluster, DescribeApi api,
+                                     const CoordinatorBatch* batch, DescriptionsByIndex* found) {
+  const auto store = [&](const auto& response) {
+    if (!response) return;
+    for (const auto& it : response->groups) {
+      GroupDescription group = description_of(it);
+      if (batch->groups.contains(it.group_id) && may_describe(api, group.type) &&
+          !is_denied(group) && !protocol::is_retriable(group.error_code))
+        found->emplace(batch->groups.at(it.group_id), std::move(group));
+    }
+  };
+  const CallOptions options;
+  if (api == DescribeApi::consumer) {
+    protocol::ConsumerGroupDescribeRequest request;
+    for (const auto& entry : batch->groups) request.group_ids.push_back(entry.first);
+    const auto response = co_await batch->call(cluster, std::move(request), options);
+    store(response);
+  } else if (api == DescribeApi::classic) {
+    protocol::DescribeGroupsRequest request;
+    for (const auto& entry : batch->groups) request.groups.push_back(entry.first);
+    const auto response = co_await batch->call(cluster, std::move(request), options);
+    store(response);
+  } else {
+    const protocol::ListGroupsRequest request;
+    const auto response = co_await batch->call(cluster, request, options);
+    store(response);
+  }
+}
+
+asio::awaitable<void> describe_alone(ClusterClient& cluster, const GroupDescription* known,
+                                     std::size_t index, DescriptionsByIndex* found) {
+  if (found->contains(index)) co_return;
+  Result<GroupDescription> group = co_await describe_group(cluster, known->group, known->type);
+  found->emplace(index, std::move(group));
 }
 
 }  // namespace
@@ -174,7 +234,7 @@ Task<GroupDescription> describe_group(ClusterClient& cluster, std::string group,
     const auto response = co_await ask_group_coordinator(cluster, group, std::move(request));
     if (!response && response.error().kind != ErrorKind::unsupported_version)
       co_return response.error();
-    if (response.ok() && response->groups.front().error_code == protocol::ErrorCode::none)
+    if (response.ok() && !is_denied(description_of(response->groups.front())))
       co_return description_of(response->groups.front());
   }
   protocol::DescribeGroupsRequest request;
@@ -182,8 +242,7 @@ Task<GroupDescription> describe_group(ClusterClient& cluster, std::string group,
   const auto response = co_await ask_group_coordinator(cluster, group, std::move(request));
   if (!response) co_return response.error();
   GroupDescription classic = description_of(response->groups.front());
-  if (classic.error_code != protocol::ErrorCode::group_id_not_found && classic.state != "Dead")
-    co_return classic;
+  if (!is_denied(classic)) co_return classic;
   // Both requests deny a group of another type.
   const protocol::ListGroupsRequest list;
   const auto listed = co_await cluster.call_coordinator(CoordinatorType::group, group, list);
@@ -191,6 +250,34 @@ Task<GroupDescription> describe_group(ClusterClient& cluster, std::string group,
   for (const auto& it : listed->groups)
     if (it.group_id == group) co_return description_of(it);
   co_return classic;
+}
+
+asio::awaitable<DescribedGroups> describe_groups(ClusterClient& cluster,
+                                                 std::vector<GroupDescription> known) {
+  static constexpr std::array apis{DescribeApi::consumer, DescribeApi::classic, DescribeApi::list};
+  DescribedGroups described;
+  DescriptionsByIndex found;
+  for (const DescribeApi api : apis) {
+    std::vector<CoordinatorBatch> batches;
+    for (std::size_t i = 0; i < known.size(); ++i)
+      if (!found.contains(i) && may_describe(api, known[i].type))
+        add_to_batch(cluster, known[i].group, known[i].listed_by, i, batches);
+    const IndexedJob job = [&](std::size_t i) {
+      return describe_batch(cluster, api, &batches[i], &found);
+    };
+    co_await run_concurrently(batches.size(), job);
+    described.requests += batches.size();
+  }
+  described.requests += known.size() - found.size();
+  const IndexedJob job = [&](std::size_t i) {
+    return describe_alone(cluster, &known[i], i, &found);
+  };
+  co_await run_concurrently(known.size(), job);
+  for (auto& entry : found) {
+    if (entry.second.ok()) entry.second->listed_by = known[entry.first].listed_by;
+    described.groups.push_back(std::move(entry.second));
+  }
+  co_return described;
 }
 
 }  // namespace fencepost::client

@@ -33,7 +33,8 @@ struct GroupDescription {
   bool are_members_known = false;
   bool is_assignment_known = false;  // false during a rebalance
   std::vector<MemberDescription> members;
-  std::set<std::string> topics;  // subscribed or assigned
+  std::set<std::string> topics;           // subscribed or assigned
+  std::optional<Address> listed_by = {};  // its coordinator at the time of list_all_groups()
 
   [[nodiscard]] bool exists() const {
     return error_code == protocol::ErrorCode::none && state != "Dead";
@@ -57,5 +58,15 @@ Task<GroupListing> list_all_groups(ClusterClient& cluster);
 // or loads. `type` saves requests, and may be empty or outdated. Errors are those of a call; what
 // the coordinator refuses is in `error_code`.
 Task<GroupDescription> describe_group(ClusterClient& cluster, std::string group, std::string type);
+
+struct DescribedGroups {
+  std::vector<Result<GroupDescription>> groups;  // in order
+  std::size_t requests = 0;                      // without lookups and retries
+};
+
+// The same for groups that were listed or described before, in one request for each coordinator and
+// type of group.
+asio::awaitable<DescribedGroups> describe_groups(ClusterClient& cluster,
+                                                 std::vector<GroupDescription> known);
 
 }  // namespace fencepost::client

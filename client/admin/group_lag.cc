@@ -210,7 +210,7 @@ asio::awaitable<void> LagSurvey::check_visibility() {
   for (auto& entry : lags_) {
     const GroupLagOptions& options = groups_[entry.first].options;
     if (options.has_members && !options.reads_committed_topics) continue;
-    const bool sees_any = !entry.second.partitions.empty();
+    const bool sees_any = !entry.second.partitions.empty() || entry.second.has_excluded_topics;
     if (!known.contains(sees_any)) {
       Result<void> visible = co_await require_all_topics_visible(cluster_, sees_any);
       known.emplace(sees_any, std::move(visible));
@@ -229,6 +229,7 @@ Task<std::vector<Result<GroupLag>>> LagSurvey::run() {
   budget_.bytes_left += search_budget_.bytes_left;
   const Result<void> listed = co_await list_lags();
   if (!listed) co_return listed.error();
+  for (auto& entry : lags_) exclude_topics(groups_[entry.first].options, entry.second);
   co_await count_lags();
   for (auto& entry : lags_) judge_partitions(logs_, groups_[entry.first].options, entry.second);
   co_await check_visibility();

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -23,13 +24,18 @@ struct GroupLagOptions {
   std::int64_t read_bytes_max = std::int64_t{64} << 20;
   // Every partition of these topics is checked, also one without an owner or an offset.
   std::set<std::string> subscribed = {};
-  // For members whose subscription is not known: topics with an offset count as subscribed.
+  // For a group whose subscription is not known: topics with an offset count as subscribed.
   bool reads_committed_topics = false;
+  // The group has left every topic that is not in `subscribed`.
+  bool is_subscription_complete = false;
+  // If set, other topics are left out.
+  std::function<bool(const std::string&)> includes_topic = {};
 };
 
 struct GroupQuery {
   std::string group;
   GroupLagOptions options;
+  std::optional<Address> listed_by = {};  // see GroupDescription
 };
 
 enum class LagVerdict {
@@ -43,6 +49,8 @@ enum class LagVerdict {
   unchecked_transaction,  // the group has reached one, and it is not known whether that hangs
   offset_out_of_range,
   unknown,
+  unsubscribed,  // the group has left the topic, and its offset has not expired yet
+  abandoned,     // see mark_if_abandoned()
 };
 
 struct PartitionLag {
@@ -75,6 +83,7 @@ struct GroupLag {
   bool has_admin_apis = true;     // false if the brokers lack APIs of KIP-664
   // These share the group's partition of __consumer_offsets, and are not known to hold its offsets.
   std::vector<HangingTransaction> hanging_in_offsets_log = {};
+  bool has_excluded_topics = false;  // by GroupLagOptions::includes_topic
 };
 
 // Checks the assigned partitions and those with a committed or pending offset. It takes a second

@@ -52,11 +52,12 @@ TopicPartition SampledGroups::offsets_log_of(const std::string& group) const {
 
 Task<SampledGroups> sample_groups(ClusterClient& cluster, std::vector<GroupQuery> groups,
                                   SampleDepth depth) {
+  const bool is_deep = depth != SampleDepth::offsets;
   std::vector<OffsetsQuery> queries;
   queries.reserve(groups.size());
   for (const GroupQuery& it : groups)
-    queries.push_back(
-        {it.group, it.options.assigned, it.options.subscribed, it.options.reads_committed_topics});
+    queries.push_back({it.group, it.options.assigned, it.options.subscribed,
+                       it.options.reads_committed_topics, it.listed_by, is_deep});
   SampledGroups sample;
   // In this order, an offset is above the high watermark only if it really is outside the log.
   auto committed = co_await fetch_offsets_of_groups(cluster, std::move(queries));
@@ -65,11 +66,11 @@ Task<SampledGroups> sample_groups(ClusterClient& cluster, std::vector<GroupQuery
   std::set<TopicPartition> partitions;
   for (const Result<CommittedOffsets>& it : sample.committed)
     if (it.ok()) partitions.insert(it->partitions.begin(), it->partitions.end());
-  Result<BoundsByPartition> bounds = co_await list_log_bounds(cluster, std::move(partitions));
+  Result<BoundsByPartition> bounds = co_await list_log_bounds(
+      cluster, std::move(partitions), is_deep ? WantedBounds::all : WantedBounds::high_watermark);
   if (!bounds) co_return bounds.error();
   sample.logs.bounds = std::move(*bounds);
-  if (depth != SampleDepth::offsets)
-    co_await search_open_transactions(cluster, &groups, depth, &sample);
+  if (is_deep) co_await search_open_transactions(cluster, &groups, depth, &sample);
   co_return sample;
 }
 

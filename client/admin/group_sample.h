@@ -39,7 +39,7 @@ struct SampledGroups {
   [[nodiscard]] TopicPartition offsets_log_of(const std::string& group) const;
 };
 
-// Each depth includes the ones before it.
+// Each depth includes the ones before it. The first has committed offsets and high watermarks.
 enum class SampleDepth { offsets, open_transactions, coordinators };
 
 // Samples many groups, and asks about each partition once. Errors: those of a Metadata request.

@@ -41,6 +41,8 @@ int count_rewinds(const std::vector<OffsetPoint>& points) {
 LagTrend judge_trend(const std::vector<OffsetPoint>& points, const PartitionLag& now) {
   if (now.verdict == LagVerdict::caught_up || now.verdict == LagVerdict::only_markers_or_aborted)
     return {Trend::caught_up};
+  if (now.verdict == LagVerdict::unsubscribed || now.verdict == LagVerdict::abandoned)
+    return {Trend::not_read};
   if (points.size() < 2 || !now.bounds || !now.committed_offset) return {};
   // Beyond the end of the log the lag is 0, although nothing was consumed.
   if (*now.committed_offset > now.bounds->high_watermark) return {};

@@ -15,7 +15,16 @@
 namespace fencepost::client {
 
 // From the best to the worst.
-enum class Trend { caught_up, progressing, steady, unknown, falling_behind, stuck, rebalancing };
+enum class Trend {
+  caught_up,
+  not_read,
+  progressing,
+  steady,
+  unknown,
+  falling_behind,
+  stuck,
+  rebalancing
+};
 
 struct OffsetPoint {
   Instant time;

@@ -1,4 +1,6 @@
 #include "client/admin/lag_verdict.h"
+#include "client/admin/group_reading.h"
+#include "client/admin/partitions.h"
 
 #include <algorithm>
 #include <map>
@@ -181,10 +183,31 @@ void find_offset_blockers(const std::string& group, const CommittedOffsets& firs
   if (!unidentified.blocked.empty()) result.blocking.blockers.push_back(std::move(unidentified));
 }
 
+void exclude_topics(const GroupLagOptions& options, GroupLag& result) {
+  if (!options.includes_topic) return;
+  const auto is_excluded = [&](const TopicPartition& it) {
+    return !options.includes_topic(it.topic);
+  };
+  result.has_excluded_topics = std::erase_if(result.partitions, [&](const PartitionLag& it) {
+                                 return is_excluded(it.partition);
+                               }) > 0;
+  // The offsets log holds the pending offsets of every topic.
+  std::erase_if(result.blocking.unchecked, [&](const PartitionProducers& it) {
+    return it.partition.topic != offsets_log_topic && is_excluded(it.partition);
+  });
+  for (GroupBlocker& it : result.blocking.blockers) std::erase_if(it.blocked, is_excluded);
+  std::erase_if(result.blocking.blockers,
+                [](const GroupBlocker& it) { return it.blocked.empty(); });
+}
+
 void judge_partitions(const SamplePair& samples, const GroupLagOptions& options, GroupLag& result) {
+  const std::set<TopicPartition> left = unsubscribed_partitions(options, result);
+  std::erase_if(result.blocking.unchecked,
+                [&](const PartitionProducers& it) { return left.contains(it.partition); });
   std::vector<TopicPartition> uncertain;
   for (PartitionLag& lag : result.partitions)
-    if (lag.bounds && !find_record_blockers(samples, *lag.bounds, lag, result.blocking))
+    if (lag.bounds && !left.contains(lag.partition) &&
+        !find_record_blockers(samples, *lag.bounds, lag, result.blocking))
       uncertain.push_back(lag.partition);
   std::map<TopicPartition, LagVerdict> blocked = blocker_verdicts(result.blocking);
   for (const TopicPartition& it : uncertain) blocked.emplace(it, LagVerdict::unknown);
@@ -194,6 +217,7 @@ void judge_partitions(const SamplePair& samples, const GroupLagOptions& options,
                                                     options.assigned.contains(lag.partition));
     lag.verdict = lag_verdict(
         lag, found == blocked.end() ? std::nullopt : std::optional(found->second), has_member);
+    if (left.contains(lag.partition)) lag.verdict = LagVerdict::unsubscribed;
   }
 }
 

@@ -43,6 +43,9 @@ void find_offset_blockers(const std::string& group, const CommittedOffsets& firs
                           const CommittedOffsets& last, const OffsetsLogEvidence& evidence,
                           GroupLag& result);
 
+// Removes the partitions, blockers and failures of the topics that the options do not include.
+void exclude_topics(const GroupLagOptions& options, GroupLag& result);
+
 // Adds the transactions at which the group has stopped, and gives each partition its verdict.
 void judge_partitions(const SamplePair& samples, const GroupLagOptions& options, GroupLag& result);
 

@@ -92,8 +92,8 @@ std::map<std::int32_t, BoundsByPartition> bounds_by_leader(
 
 }  // namespace
 
-Task<BoundsByPartition> list_log_bounds(ClusterClient& cluster,
-                                        std::set<TopicPartition> partitions) {
+Task<BoundsByPartition> list_log_bounds(ClusterClient& cluster, std::set<TopicPartition> partitions,
+                                        WantedBounds wanted) {
   BoundsByPartition all;
   Clock& clock = cluster.clock();
   Backoff backoff({.backoff_first = bounds_backoff, .backoff_max = bounds_backoff}, clock.now(),
@@ -111,6 +111,7 @@ Task<BoundsByPartition> list_log_bounds(ClusterClient& cluster,
     partitions.clear();
     for (auto& leader : by_leader) {
       for (const BoundQuery& query : bound_queries) {
+        if (wanted != WantedBounds::all && query.bound != &LogBounds::high_watermark) continue;
         protocol::ListOffsetsRequest request = bound_request(leader.second, query);
         request.timeout_ms = static_cast<std::int32_t>(
             to_milliseconds(cluster.options().connection.request_timeout));

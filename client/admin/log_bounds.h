@@ -20,9 +20,11 @@ struct LogBounds {
 
 using BoundsByPartition = std::map<TopicPartition, Result<LogBounds>>;
 
+enum class WantedBounds { all, high_watermark };
+
 // Leaves out partitions that do not exist. One that has no leader, or that the user may not
 // describe, gets its own error. Errors: those of a Metadata request.
-Task<BoundsByPartition> list_log_bounds(ClusterClient& cluster,
-                                        std::set<TopicPartition> partitions);
+Task<BoundsByPartition> list_log_bounds(ClusterClient& cluster, std::set<TopicPartition> partitions,
+                                        WantedBounds wanted = WantedBounds::all);
 
 }  // namespace fencepost::client

@@ -2,11 +2,13 @@
 client_sources += files(
   'committed_offsets.cc',
   'concurrently.cc',
+  'coordinator_batches.cc',
   'coordinator_log.cc',
   'decision.cc',
   'group_blockers.cc',
   'group_description.cc',
   'group_lag.cc',
+  'group_reading.cc',
   'group_sample.cc',
   'group_trend.cc',
   'hanging_transactions.cc',

@@ -15,7 +15,7 @@ import threading
 import time
 
 import cases
-from administration import DESCRIBE, READ
+from administration import DESCRIBE, READ, Administration
 from cluster_process import ClusterProcess, connect, frame, read_frame
 from control import ControlledCluster
 from operator_shell import Shell, wait_for
@@ -91,7 +91,7 @@ def a_member_is_behind_only_on_its_own_partitions(broker):
     broker.join("member", "member")
     verdicts = {it["topic"]: it["verdict"] for it in broker.rows("probe --group member")
                 if it["fact"] == "verdict"}
-    assert verdicts == {"member": "behind", "dropped": "no_member"}, verdicts
+    assert verdicts == {"member": "behind", "dropped": "unsubscribed"}, verdicts
     broker.join("fresh", "fresh")
     assert broker.probe("fresh")["verdict"] == "no_committed_offset"
 
@@ -248,6 +248,83 @@ def watching_tells_slow_from_stuck_and_rebalancing(broker):
     assert rows["w-gaining"]["catchUpMs"] > 0 and it.returncode == 1, rows
 
 
+def old_offsets_raise_no_alarm(broker):
+    now_ms = broker.now_ms
+    broker.now_ms = lambda: now_ms() - 2 * 86400000
+    for topic in ("old-v1", "old-v2"):
+        broker.create(topic)
+        broker.produce(topic, ONE_RECORD * 2)
+    broker.now_ms = now_ms
+    for group in ("old-moved", "old-left", "old-manual"):
+        broker.commit_offset(group, "old-v1", 0)
+    broker.commit_offset("old-moved", "old-v2", 2)
+    broker.join("old-moved", "old-v2")
+    broker.leave("old-left", broker.join("old-left", "old-v1"))
+
+    def verdicts(*options, code=0):
+        rows = broker.rows("probe --all-groups --include-groups old-.*", *options, code=code)
+        return {it["group"][4:]: it["verdict"] for it in rows if it["fact"] == "summary"}
+
+    assert verdicts("--abandoned-after=1d") == {
+        "moved": "caught_up", "left": "abandoned", "manual": "no_member"}
+    assert verdicts("--watch=1s", "--abandoned-after=1d")["manual"] == "abandoned"
+    assert verdicts("--abandoned-after=3d")["left"] == "no_member"
+    assert verdicts("--watch=1s", code=1)["left"] == "no_member"
+    assert list(verdicts("--exclude-groups=.*-m.*")) == ["left"]
+    assert list(verdicts("--exclude-topics=old-v1")) == ["moved"]
+    assert not verdicts("--include-topics=old", code=1)
+    assert "regular expression" in broker.run("probe --all-groups --include-topics=*", code=2).stderr
+
+
+def commit_on_partition(admin, group, topic, partition, offset):
+    committed = {"partitionIndex": partition, "committedOffset": offset,
+                 "committedLeaderEpoch": -1, "committedMetadata": ""}
+    admin.ask("OffsetCommit", 8, 8, {
+        "groupId": group, "generationIdOrMemberEpoch": -1, "memberId": "", "groupInstanceId": None,
+        "topics": [{"name": topic, "partitions": [committed]}]})
+
+
+def a_manual_assignment_covers_partitions_without_an_offset(broker):
+    broker.create("manual", partitions=2)
+    producer = broker.begin("manual")
+    commit_on_partition(Administration(broker.fencepost, broker.bootstrap), "manual", "manual", 1, 0)
+    report = broker.probe("manual", code=1)
+    assert (report["partition"], report["verdict"]) == (0, "waiting_for_transaction"), report
+    assert "assign()" in report["reads"], report
+    broker.finish(producer, commits=True)
+
+
+def a_refused_description_is_unknown(broker):
+    for topic in ("refused", "secret"):
+        broker.create(topic)
+        broker.commit_offset("refused", topic, 0)
+    admin = Administration(broker.fencepost, broker.bootstrap)
+    admin.ask("ConsumerGroupHeartbeat", 68, 1, {
+        "groupId": "refused", "memberId": "m", "memberEpoch": 0, "instanceId": None, "rackId": None,
+        "rebalanceTimeoutMs": 60000, "subscribedTopicNames": ["refused", "secret"],
+        "subscribedTopicRegex": None, "serverAssignor": None, "topicPartitions": []})
+    broker.restrict("secret", "User:other", READ)
+    assert "DESCRIBE on all topics of its" in broker.probe("refused", code=1)["incomplete"]
+    assert broker.rows("probe --all-groups --include-groups=refused", code=1)[0]["verdict"] == "unknown"
+
+
+def groups_share_their_requests_also_after_a_failure(broker):
+    cluster = ControlledCluster(broker.fencepost)
+    other = Broker(broker.fencepost, cluster.address)
+    for number in range(100):
+        other.commit_offset(f"g{number}", "orders", 0)
+
+    def requests_of_a_sweep(*options):
+        before = len(cluster.get("/v1/requests?limit=10000")["requests"])
+        rows = other.rows("probe --all-groups", *options)
+        assert [it["verdict"] for it in rows if it["fact"] == "summary"] == ["caught_up"] * 100
+        return len(cluster.get("/v1/requests?limit=10000")["requests"]) - before
+
+    assert 0 < requests_of_a_sweep("--watch=1s") < 100
+    cluster.post("/v1/faults", action="error", api="OffsetFetch", error="NOT_COORDINATOR")
+    assert requests_of_a_sweep() < 300
+
+
 def a_long_offsets_log_hides_no_transaction(broker):
     cluster = ControlledCluster(broker.fencepost, "--config=offsets.topic.num.partitions=1")
     other = Broker(broker.fencepost, cluster.address)
@@ -351,6 +428,9 @@ CASES = [
     a_subscription_to_a_missing_topic_is_named,
     all_groups_are_listed_worst_first,
     watching_tells_slow_from_stuck_and_rebalancing,
+    old_offsets_raise_no_alarm,
+    a_manual_assignment_covers_partitions_without_an_offset,
+    groups_share_their_requests_also_after_a_failure,
     a_long_offsets_log_hides_no_transaction,
     an_empty_fetch_is_no_proof_of_compaction,
     a_denied_check_is_never_reported_as_fine,
@@ -365,6 +445,8 @@ def main(fencepost, version=None):
         else:
             address = ClusterProcess(fencepost, *(f"--config={it}" for it in SETTINGS)).address
         chosen = CASES + ([a_share_group_exists] if version and version >= "4.2" else [])
+        if not version or version >= "4.0":
+            chosen.append(a_refused_description_is_unknown)
         cases.run([(it.__name__.replace("_", " "), it) for it in chosen], Broker(fencepost, address))
 
 

@@ -1,4 +1,5 @@
 // What `probe` concludes from counts, samples and names. tests/interop/group_lag.py asks brokers.
+#include "client/admin/group_reading.h"
 #include "client/admin/group_trend.h"
 #include "client/admin/lag_counter.h"
 #include "client/admin/lag_verdict.h"
@@ -218,6 +219,67 @@ TEST_CASE("One restart is no repeated rebalance", "[tools][lag]") {
   CHECK(is_repeated({{"Stable", "a"}, {"Stable", "b"}, {"Stable", "c"}}));
   CHECK(is_repeated({{"Assigning", "a"}, {"Stable", "a"}, {"Assigning", "a"}}));
   CHECK(is_repeated({{"Assigning", "a"}, {"Assigning", "a"}}));
+}
+
+TEST_CASE("Only a stable group's subscription is certain", "[tools][lag]") {
+  struct Row {
+    std::string type, protocol_type, state;
+    GroupReading reading;
+  };
+  const std::vector<Row> rows{{"classic", "consumer", "Stable", GroupReading::subscription},
+                              {"consumer", "", "Reconciling", GroupReading::hidden_subscription},
+                              {"streams", "streams", "Stable", GroupReading::hidden_subscription},
+                              {"classic", "", "Empty", GroupReading::manual_assignment},
+                              {"classic", "consumer", "Empty", GroupReading::former_members},
+                              {"consumer", "", "Empty", GroupReading::former_members},
+                              {"classic", "connect", "Stable", GroupReading::no_consumers}};
+  for (const Row& row : rows) {
+    GroupDescription group{
+        .type = row.type, .protocol_type = row.protocol_type, .state = row.state};
+    group.is_assignment_known = row.state == "Stable" && row.protocol_type == "consumer";
+    CHECK(reading_of(group) == row.reading);
+    CHECK(query_of(group, std::nullopt).options.is_subscription_complete ==
+          (row.reading == GroupReading::subscription));
+    CHECK(query_of(group, std::set<std::string>{"a"}).options.subscribed.contains("a") ==
+          (row.reading == GroupReading::hidden_subscription));
+    group.error_code = protocol::ErrorCode::topic_authorization_failed;
+    CHECK(reading_of(group) == GroupReading::unknown);
+  }
+}
+
+TEST_CASE("No transaction blocks a group on a topic that it has left", "[tools][lag]") {
+  for (const bool has_pending_offset : {false, true}) {
+    HeldPartition it;
+    it.transaction.reason = "it hangs";
+    it.options.is_subscription_complete = true;
+    it.commit(10);
+    if (has_pending_offset)
+      it.lag.blocking.blockers.push_back({it.transaction, {it.partition}, true});
+    CHECK(it.judge() ==
+          (has_pending_offset ? LagVerdict::hanging_transaction : LagVerdict::unsubscribed));
+    CHECK(it.exit_code() == (has_pending_offset ? 1 : 0));
+  }
+}
+
+TEST_CASE("A group is abandoned only with evidence that nobody works for it", "[tools][lag]") {
+  const auto is_abandoned = [](GroupReading reading, GroupActivity activity,
+                               std::int64_t record_ms = 100, std::int64_t offset = 3) {
+    HeldPartition it;
+    it.options.has_members = false;
+    it.commit(offset);
+    it.lag.partitions.front().oldest_unread = DatedOffset{offset, record_ms};
+    it.judge();
+    mark_if_abandoned(reading, activity, 100, it.lag);
+    return it.lag.partitions.front().verdict == LagVerdict::abandoned;
+  };
+  CHECK(is_abandoned(GroupReading::former_members, GroupActivity::not_watched));
+  CHECK(is_abandoned(GroupReading::manual_assignment, GroupActivity::none));
+  CHECK_FALSE(is_abandoned(GroupReading::manual_assignment, GroupActivity::not_watched));
+  CHECK_FALSE(is_abandoned(GroupReading::former_members, GroupActivity::some));
+  CHECK_FALSE(is_abandoned(GroupReading::unknown, GroupActivity::none));
+  CHECK_FALSE(is_abandoned(GroupReading::former_members, GroupActivity::none, 101));
+  CHECK_FALSE(is_abandoned(GroupReading::former_members, GroupActivity::none, -1));
+  CHECK_FALSE(is_abandoned(GroupReading::former_members, GroupActivity::none, 100, 10));
 }
 
 TEST_CASE("A two-phase sink is recognised by its id or its timeout", "[tools][lag]") {

@@ -35,6 +35,9 @@ struct ProbeOptions {
   std::string transactional_id;
   std::string partition;
   std::string watch;
+  std::string abandoned_after;
+  txn::NamePatterns groups;
+  txn::NamePatterns topics;
   bool is_all_groups = false;
   bool is_json = false;
   bool is_prometheus = false;
@@ -175,13 +178,26 @@ void print_probe(const ProbeOptions& options, const Probe& probe) {
 }
 
 Result<txn::GroupCheckOptions> group_options_of(const ProbeOptions& options) {
+  const Result<txn::NameFilter> groups = make_name_filter(options.groups);
+  if (!groups) return groups.error();
+  const Result<txn::NameFilter> topics = make_name_filter(options.topics);
+  if (!topics) return topics.error();
   if (options.group.empty() && !options.is_all_groups) {
+    if (*topics) return invalid_argument("a topic filter needs --group or --all-groups");
     if (options.is_prometheus || !options.watch.empty())
       return invalid_argument("--prometheus and --watch need --group or --all-groups");
     if (options.transactional_id.empty() && options.partition.empty())
       return invalid_argument("give --all-groups, --group, --transactional-id or --partition");
   }
   txn::GroupCheckOptions checking{options.group, options.read_mib_max << 20};
+  checking.includes_group = *groups;
+  checking.includes_topic = *topics;
+  if (!options.abandoned_after.empty()) {
+    const Result<Duration> abandoned_after = scenario::parse_duration(options.abandoned_after);
+    if (!abandoned_after)
+      return invalid_argument("--abandoned-after: " + abandoned_after.error().text);
+    checking.abandoned_after = *abandoned_after;
+  }
   if (options.watch.empty()) return checking;
   const Result<Duration> watch = scenario::parse_duration(options.watch);
   if (!watch) return invalid_argument("--watch: " + watch.error().text);
@@ -215,6 +231,22 @@ int run(const ProbeOptions& options) {
   return probe.checks ? txn::groups_exit_code(*probe.checks) : exit_held;
 }
 
+void add_filter_options(CLI::App& probe, ProbeOptions& options) {
+  const auto add = [&probe](const char* name, std::vector<std::string>& patterns,
+                            const char* help) {
+    return probe.add_option(name, patterns, help)->type_name("REGEX")->allow_extra_args(false);
+  };
+  add("--include-groups", options.groups.included, "Check only the groups whose whole name matches")
+      ->needs("--all-groups");
+  add("--exclude-groups", options.groups.excluded, "Leave out these groups")->needs("--all-groups");
+  add("--include-topics", options.topics.included,
+      "Check only the topics whose whole name matches");
+  add("--exclude-topics", options.topics.excluded, "Leave out these topics");
+  probe.add_option("--abandoned-after", options.abandoned_after,
+                   "Report a group without members or commits as abandoned, and not as stuck, once "
+                   "a record has waited for this long, such as 1d");
+}
+
 }  // namespace
 
 void add_probe(CLI::App& app, int& exit_code) {
@@ -239,6 +271,7 @@ void add_probe(CLI::App& app, int& exit_code) {
   probe->add_option("--watch", options->watch,
                     "Sample the groups for this long, such as 30s, to tell stuck from slow or "
                     "rebalancing; Ctrl-C reports early");
+  add_filter_options(*probe, *options);
   probe->add_flag("--json", options->is_json, "Print one JSON object per line");
   probe
       ->add_flag("--prometheus", options->is_prometheus,

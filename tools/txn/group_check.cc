@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "client/admin/concurrently.h"
+#include "client/admin/group_reading.h"
 #include "client/admin/group_sample.h"
 #include "client/routing/explained.h"
 
@@ -19,55 +19,49 @@ struct CheckedGroup {
   std::optional<Error> failure;  // of the last attempt to describe it
   client::RebalanceCounter rebalances;
   OffsetPoints points;
+  bool had_members = false;  // in any description
+  std::optional<std::set<std::string>> last_subscription;
 
   // A share group keeps its offsets elsewhere.
   [[nodiscard]] bool can_be_measured() const { return !failure && description.type != "share"; }
 };
 
-// Kafka Connect and others use groups only to elect a leader and to share work.
-bool consumes_topics(const client::GroupDescription& group) {
-  return group.type != "classic" || group.protocol_type == "consumer";
+bool is_gone(const client::GroupDescription& group) {
+  return group.error_code == protocol::ErrorCode::group_id_not_found || group.state == "Dead";
 }
 
-// Whether its members read topics that the description does not show.
-bool hides_assignment(const client::GroupDescription& group) {
-  return consumes_topics(group) && group.has_members() && !group.is_assignment_known;
-}
-
-asio::awaitable<void> describe_again(client::ClusterClient& cluster, CheckedGroup* group) {
-  Result<client::GroupDescription> described =
-      co_await client::describe_group(cluster, group->description.group, group->description.type);
-  group->failure.reset();
-  if (!described) {
-    group->failure = described.error();
-    co_return;
+// Returns the number of requests. A sweep drops the groups that were deleted meanwhile.
+asio::awaitable<std::size_t> describe_all_again(client::ClusterClient& cluster,
+                                                const GroupCheckOptions* options,
+                                                std::vector<CheckedGroup>* groups) {
+  std::vector<client::GroupDescription> known;
+  for (const CheckedGroup& it : *groups) known.push_back(it.description);
+  client::DescribedGroups described = co_await client::describe_groups(cluster, std::move(known));
+  auto next = described.groups.begin();
+  for (CheckedGroup& group : *groups) {
+    Result<client::GroupDescription>& description = *next++;
+    group.failure.reset();
+    if (!description) {
+      group.failure = description.error();
+      continue;
+    }
+    group.description = std::move(*description);
+    group.rebalances.observe(group.description);
+    group.had_members = group.had_members || group.description.has_members();
+    if (options->includes_topic)
+      std::erase_if(group.description.topics, std::not_fn(options->includes_topic));
+    if (reading_of(group.description) == client::GroupReading::subscription)
+      group.last_subscription = group.description.topics;
   }
-  group->description = std::move(*described);
-  group->rebalances.observe(group->description);
-}
-
-asio::awaitable<void> describe_all_again(client::ClusterClient& cluster,
-                                         std::vector<CheckedGroup>* groups) {
-  const client::IndexedJob job = [&](std::size_t i) {
-    return describe_again(cluster, &(*groups)[i]);
-  };
-  co_await client::run_concurrently(groups->size(), job);
+  if (options->group.empty())
+    std::erase_if(*groups, [](const CheckedGroup& it) { return is_gone(it.description); });
+  co_return described.requests;
 }
 
 std::vector<client::GroupQuery> queries_for(const std::vector<CheckedGroup>& groups) {
   std::vector<client::GroupQuery> queries;
-  for (const CheckedGroup& it : groups) {
-    if (!it.can_be_measured()) continue;
-    const client::GroupDescription& group = it.description;
-    queries.emplace_back().group = group.group;
-    client::GroupLagOptions& options = queries.back().options;
-    options.has_members = group.has_members();
-    options.is_assignment_known = group.is_assignment_known;
-    options.subscribed = group.topics;
-    options.reads_committed_topics = hides_assignment(group);
-    for (const client::MemberDescription& member : group.members)
-      options.assigned.insert(member.partitions.begin(), member.partitions.end());
-  }
+  for (const CheckedGroup& it : groups)
+    if (it.can_be_measured()) queries.push_back(query_of(it.description, it.last_subscription));
   return queries;
 }
 
@@ -92,38 +86,60 @@ asio::awaitable<void> add_offset_points(client::ClusterClient& cluster,
   }
 }
 
-// A rebalance is short, so the groups are described as often as that takes a fifth of the time.
+// A rebalance is short, so the groups are described more often than their offsets are sampled, as
+// long as that takes at most eight requests a second and a fifth of the time.
 asio::awaitable<void> watch_groups(client::ClusterClient& cluster, const GroupCheckOptions* options,
                                    std::vector<CheckedGroup>* groups) {
-  constexpr int offset_samples = 20;
+  constexpr Duration time_per_request = milliseconds(125);
+  const Duration sample_interval = options->watch / 20;
   client::Clock& clock = cluster.clock();
   const Instant end = clock.now() + options->watch;
   Instant next_offsets = clock.now();
   Instant next_description = clock.now();
   while (clock.now() < end && !options->ends_watch) {
     if (clock.now() >= next_offsets) {
-      next_offsets = clock.now() + options->watch / offset_samples;
+      next_offsets = clock.now() + sample_interval;
       co_await add_offset_points(cluster, groups);
     }
-    co_await clock.sleep_until(std::min(end, clock.now() + milliseconds(100)));
+    co_await clock.sleep_until(std::min(end, clock.now() + time_per_request));
     const Instant now = clock.now();
     if (now < std::min(next_description, end)) continue;
-    co_await describe_all_again(cluster, groups);
-    next_description = now + 5 * (clock.now() - now);
+    const std::size_t requests = co_await describe_all_again(cluster, options, groups);
+    const Duration pause = std::min(static_cast<int>(requests) * time_per_request, sample_interval);
+    next_description = now + std::max(pause, 5 * (clock.now() - now));
   }
 }
 
 // Why the partitions of a group are not known, although its offsets could be fetched.
 std::optional<Error> why_unlisted(const client::GroupDescription& group,
                                   const client::GroupLag& lag) {
-  if (group.error_code == protocol::ErrorCode::group_id_not_found || group.state == "Dead")
-    return Error{ErrorKind::refused, "there is no group " + group.group};
+  if (is_gone(group)) return Error{ErrorKind::refused, "there is no group " + group.group};
+  if (group.error_code == protocol::ErrorCode::topic_authorization_failed)
+    return Error{ErrorKind::refused,
+                 "the group cannot be described (TOPIC_AUTHORIZATION_FAILED); grant this user "
+                 "DESCRIBE on all topics of its members"};
   if (!group.exists())
     return client::error_of("DescribeGroups of " + group.group, group.error_code);
-  if (!lag.unlisted && hides_assignment(group) && lag.partitions.empty())
+  if (!lag.unlisted && reading_of(group) == client::GroupReading::hidden_subscription &&
+      lag.partitions.empty() && !lag.has_excluded_topics)
     return Error{ErrorKind::refused,
                  "the group has committed no offset, and its assignment is not known"};
   return lag.unlisted;
+}
+
+client::GroupActivity activity_of(const CheckedGroup& group, const client::GroupLag& lag) {
+  if (group.had_members) return client::GroupActivity::some;
+  if (group.points.empty()) return client::GroupActivity::not_watched;
+  for (const auto& [partition, points] : group.points)
+    for (const client::OffsetPoint& it : points)
+      if (it.committed_offset != points.front().committed_offset)
+        return client::GroupActivity::some;
+  for (const client::PartitionLag& it : lag.partitions)
+    if (it.committed_offset &&
+        (!group.points.contains(it.partition) ||
+         group.points.at(it.partition).back().committed_offset != it.committed_offset))
+      return client::GroupActivity::some;
+  return client::GroupActivity::none;
 }
 
 GroupWatch watch_of(CheckedGroup& group, const client::GroupLag& lag, Instant began, Instant now) {
@@ -156,6 +172,22 @@ GroupCheck check_of(const CheckedGroup& group, Result<client::GroupLag>* lag) {
   return check;
 }
 
+// Filters that leave nothing may be misspelt, and an alert on them would never fire.
+void drop_filtered_groups(const GroupCheckOptions& options, GroupChecks& checks) {
+  const Error nothing{ErrorKind::refused,
+                      "the filters leave nothing to check; a pattern has to match the whole name"};
+  const auto is_filtered = [&](const GroupCheck& it) {
+    return options.includes_topic && it.lag.partitions.empty() && it.description.topics.empty() &&
+           it.lag.blocking.unchecked.empty() && !it.lag.unlisted;
+  };
+  if (options.group.empty())
+    std::erase_if(checks.groups, is_filtered);
+  else if (is_filtered(checks.groups.front()))
+    checks.groups.front().lag.unlisted = nothing;
+  if (checks.groups.empty() && (options.includes_group || options.includes_topic))
+    checks.gaps.push_back(nothing);
+}
+
 }  // namespace
 
 const client::MemberDescription* GroupCheck::owner_of(const TopicPartition& partition) const {
@@ -180,32 +212,34 @@ client::Task<void> check_groups(client::ClusterClient& cluster, const GroupCheck
     if (!listing) co_return listing.error();
     checks->gaps = listing->gaps;
     for (const client::GroupDescription& it : listing->groups)
-      groups.emplace_back().description = it;
+      if (!options->includes_group || options->includes_group(it.group))
+        groups.emplace_back().description = it;
   } else {
     groups.emplace_back().description.group = options->group;
   }
-  co_await describe_all_again(cluster, &groups);
+  co_await describe_all_again(cluster, options, &groups);
   if (!is_sweep && groups.front().failure) co_return *groups.front().failure;
   const Instant began = cluster.clock().now();
   co_await watch_groups(cluster, options, &groups);
-  if (is_sweep)  // Some may have been deleted meanwhile.
-    std::erase_if(groups, [](const CheckedGroup& it) {
-      return it.description.error_code == protocol::ErrorCode::group_id_not_found ||
-             it.description.state == "Dead";
-    });
+
   checks->budget.bytes_left = options->read_bytes_max;
   std::vector<client::GroupQuery> queries = queries_for(groups);
+  for (client::GroupQuery& it : queries) it.options.includes_topic = options->includes_topic;
   const std::size_t count = queries.size();
   const Instant ended = cluster.clock().now();
   auto lags = co_await client::measure_group_lags(cluster, std::move(queries), &checks->budget);
   if (!lags) lags = std::vector<Result<client::GroupLag>>(count, lags.error());
+  checks->now_ms = to_timestamp(cluster.clock().wall_time());
   auto next = lags->begin();
   for (CheckedGroup& it : groups) {
     GroupCheck check = check_of(it, it.can_be_measured() ? &*next++ : nullptr);
+    if (const std::optional<Duration> age = options->abandoned_after)
+      mark_if_abandoned(reading_of(it.description), activity_of(it, check.lag),
+                        checks->now_ms - to_milliseconds(*age), check.lag);
     if (options->watch > Duration()) check.watch = watch_of(it, check.lag, began, ended);
     checks->groups.push_back(std::move(check));
   }
-  checks->now_ms = to_timestamp(cluster.clock().wall_time());
+  drop_filtered_groups(*options, *checks);
   co_return Result<void>();
 }
 

@@ -12,6 +12,7 @@
 #include "client/admin/group_lag.h"
 #include "client/admin/group_trend.h"
 #include "tools/cli/table.h"
+#include "tools/txn/name_filter.h"
 
 namespace fencepost::tools::txn {
 
@@ -46,6 +47,11 @@ struct GroupCheckOptions {
   std::int64_t read_bytes_max = 0;
   Duration watch{};         // how long to sample before the check
   bool ends_watch = false;  // may be set meanwhile
+  // Empty: no group is abandoned. Kafka does not tell when a group last committed, so only the user
+  // knows which backlog cannot be that of a consumer that has just died.
+  std::optional<Duration> abandoned_after = {};
+  NameFilter includes_group = {};
+  NameFilter includes_topic = {};
 };
 
 // Errors: those of a call, if the cluster or the coordinator of the one named group cannot be

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "client/admin/group_reading.h"
 #include "client/routing/explained.h"
 #include "tools/txn/group_summary.h"
 #include "tools/txn/lag_report.h"
@@ -25,12 +26,31 @@ struct GroupFacts {
   }
 };
 
+const char* reading_text(client::GroupReading reading) {
+  switch (reading) {
+    case client::GroupReading::subscription:
+      return "the topics that its members subscribe to";
+    case client::GroupReading::hidden_subscription:
+      return "presumably the topics of its offsets; its assignment is not known";
+    case client::GroupReading::manual_assignment:
+      return "presumably the topics of its offsets, with assign()";
+    case client::GroupReading::former_members:
+      return "presumably the topics of its offsets; its members have left";
+    case client::GroupReading::no_consumers:
+      return "nothing; its members are not consumers";
+    case client::GroupReading::unknown:
+      break;
+  }
+  return "not known";
+}
+
 void add_description(const GroupFacts& facts) {
   const client::GroupDescription& group = facts.check.description;
   if (group.error_code != protocol::ErrorCode::none)
     return facts.add("error", client::explained(group.error_code));
   facts.add("protocol", group.assignor.empty() ? group.type : group.type + ", " + group.assignor);
   facts.add("state", group.state);
+  facts.add("reads", reading_text(reading_of(group)));
   if (group.group_epoch) facts.add("group epoch", std::to_string(*group.group_epoch));
   if (group.assignment_epoch)
     facts.add("assignment epoch", std::to_string(*group.assignment_epoch));

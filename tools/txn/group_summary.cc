@@ -22,8 +22,11 @@ GroupVerdict group_verdict_of(const client::PartitionLag& lag, bool is_blocked,
     return GroupVerdict::hanging_ahead;
   switch (lag.verdict) {
     case LagVerdict::caught_up:
+    case LagVerdict::unsubscribed:
     case LagVerdict::only_markers_or_aborted:
       return GroupVerdict::caught_up;
+    case LagVerdict::abandoned:
+      return GroupVerdict::abandoned;
     case LagVerdict::waiting_for_transaction:
       return is_blocked ? GroupVerdict::waiting_for_transaction : GroupVerdict::behind;
     case LagVerdict::behind:
@@ -80,6 +83,7 @@ GroupSummary summarize_group(const GroupCheck& check) {
   GroupSummary summary;
   Severity worst = severity_of(summary.verdict, {}, 0);
   for (const client::PartitionLag& it : check.lag.partitions) {
+    if (it.verdict == client::LagVerdict::unsubscribed) continue;
     const std::optional<client::LagTrend> trend = check.trend_of(it.partition);
     const GroupVerdict verdict = group_verdict_of(it, blocked.contains(it.partition), trend);
     const std::optional<std::int64_t> oldest_ms = oldest_unread_ms(it);
@@ -142,6 +146,8 @@ VerdictWords verdict_words(GroupVerdict verdict) {
       return {"no_partitions", "reads no partition"};
     case GroupVerdict::caught_up:
       return {"caught_up", "caught up"};
+    case GroupVerdict::abandoned:
+      return {"abandoned", "abandoned"};
     case GroupVerdict::behind:
       return {"behind", "behind"};
     case GroupVerdict::no_member:
@@ -172,6 +178,8 @@ const char* trend_code(client::Trend trend) {
   switch (trend) {
     case client::Trend::caught_up:
       return "caught_up";
+    case client::Trend::not_read:
+      return "not_read";
     case client::Trend::progressing:
       return "progressing";
     case client::Trend::steady:

@@ -14,6 +14,7 @@ namespace fencepost::tools::txn {
 enum class GroupVerdict {
   no_partitions,
   caught_up,
+  abandoned,
   behind,
   no_member,
   falling_behind,

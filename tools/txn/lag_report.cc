@@ -37,6 +37,10 @@ VerdictWords partition_verdict_words(LagVerdict verdict) {
       return {"unchecked_transaction", "blocked by a transaction that could not be checked"};
     case LagVerdict::offset_out_of_range:
       return {"offset_out_of_range", "the committed offset is outside the log"};
+    case LagVerdict::unsubscribed:
+      return {"unsubscribed", "the group no longer subscribes to this topic"};
+    case LagVerdict::abandoned:
+      return {"abandoned", "the group is abandoned"};
     case LagVerdict::unknown:
       break;
   }
