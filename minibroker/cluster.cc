@@ -183,10 +183,10 @@ protocol::ErrorCode Cluster::move_coordinator(CoordinatorType type, const std::s
   return elect(topic, coordinator_partition(type, key), Election::clean, broker_id, now);
 }
 int Cluster::coordinator_partition(CoordinatorType type, const std::string& key) const {
-  return minibroker::coordinator_partition(
-      key, type == CoordinatorType::transaction
-               ? world_->settings().transaction_state_log_num_partitions
-               : world_->settings().offsets_topic_num_partitions);
+  const ClusterSettings& settings = world_->broker(1).settings();
+  return minibroker::coordinator_partition(key, type == CoordinatorType::transaction
+                                                    ? settings.transaction_state_log_num_partitions
+                                                    : settings.offsets_topic_num_partitions);
 }
 bool Cluster::expire_transaction(const std::string& transactional_id, Instant now) {
   return world_->expire_transaction(transactional_id, now);

@@ -41,7 +41,7 @@ struct ClusterSettings {
   bool auto_create_topics_enable = true;
   int default_replication_factor = 1;
   int offsets_topic_num_partitions = 50;
-  int offsets_topic_replication_factor = 3;  // the number of brokers, if that is smaller
+  int offsets_topic_replication_factor = 3;  // see lowers_internal_replication
   int offsets_topic_segment_bytes = 104857600;
   int transaction_state_log_num_partitions = 50;
   int transaction_state_log_replication_factor = 3;  // likewise
@@ -120,6 +120,8 @@ struct ClusterSettings {
   // may have changed. Brokers then exchange other bytes, so scenarios leave it off and keep their
   // digests.
   bool skips_idle_partitions = false;
+  // If false, as in Kafka, an internal topic that needs more brokers than there are is not created.
+  bool lowers_internal_replication = true;
 };
 
 }  // namespace fencepost::minibroker

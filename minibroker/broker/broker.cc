@@ -53,6 +53,13 @@ GroupSettings group_settings(const ClusterSettings& settings) {
   return out;
 }
 
+// Returns whether `count` has changed.
+bool adopt_partition_count(const TopicImage* topic, int& count) {
+  if (topic == nullptr || std::ssize(topic->partitions) == count) return false;
+  count = static_cast<int>(topic->partitions.size());
+  return true;
+}
+
 }  // namespace
 
 Broker::Broker(int id, const ClusterSettings& settings)
@@ -187,7 +194,9 @@ void Broker::close(const RequestContext& request) {
 
 void Broker::follow_settings(const MetadataImage& image) {
   settings_version_ = image.settings_version;
-  settings_ = image.settings_of(id_);
+  const ClusterSettings before = std::exchange(settings_, image.settings_of(id_));
+  settings_.offsets_topic_num_partitions = before.offsets_topic_num_partitions;
+  settings_.transaction_state_log_num_partitions = before.transaction_state_log_num_partitions;
   replicas_.change_settings(settings_);
   transactions_.change_settings(transaction_settings(settings_), settings_.era);
   GroupSettings of_groups = group_settings(settings_);
@@ -200,10 +209,17 @@ void Broker::follow_settings(const MetadataImage& image) {
 
 void Broker::apply_metadata(Turn& turn) {
   if (metadata_version_ == turn.controller.version()) return;
+  bool has_new_settings = settings_version_ != turn.controller.image()->settings_version;
+  // Kafka counts the partitions of the coordinators' topics once, when the broker starts.
+  if (metadata_version_ < 0) {
+    has_new_settings |= adopt_partition_count(turn.controller.find_topic(consumer_offsets_topic),
+                                              settings_.offsets_topic_num_partitions);
+    has_new_settings |= adopt_partition_count(turn.controller.find_topic(transaction_state_topic),
+                                              settings_.transaction_state_log_num_partitions);
+  }
   metadata_version_ = turn.controller.version();
   for (const IdleFetches& it : fetch_sessions_.wake_all()) replicas_.on_idle_fetches(it);
-  if (settings_version_ != turn.controller.image()->settings_version)
-    follow_settings(*turn.controller.image());
+  if (has_new_settings) follow_settings(*turn.controller.image());
   std::map<std::string, TopicFacts> topics;
   for (const auto& [name, image] : turn.controller.topics())
     topics[name] = {image.id, static_cast<std::int32_t>(image.partitions.size())};

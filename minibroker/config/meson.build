@@ -1,4 +1,5 @@
 minibroker_sources += files(
+  'adjusted_settings.cc',
   'broker_config_keys.cc',
   'config_values.cc',
   'configuration.cc',

@@ -14,7 +14,7 @@ namespace {
 constexpr std::size_t topic_name_length_max = 249;
 
 int capped(int factor, const ClusterSettings& settings) {
-  return std::min(factor, settings.broker_count);
+  return settings.lowers_internal_replication ? std::min(factor, settings.broker_count) : factor;
 }
 
 NewTopic internal_topic_of(const std::string& name, const ClusterSettings& settings) {

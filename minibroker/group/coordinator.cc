@@ -45,6 +45,9 @@ void GroupCoordinator::load(std::int32_t partition, const std::vector<ReplayedBa
   shard = Shard{};
   Replay replay(shard, store_.era, now);
   for (const ReplayedBatch& batch : log) replay.add(batch);
+  // After the topic has grown, no request reaches a group that now maps to another partition.
+  std::erase_if(shard.groups,
+                [&](const auto& entry) { return store_.partition_of(entry.first) != partition; });
   if (!shard.groups.empty())
     shard.next_expiration_check = now + store_.settings.offsets_retention_check_interval;
   for (auto& [group_id, group] : shard.groups) {

@@ -26,8 +26,8 @@ Coordinator refuse_coordinator(const std::string& key, ErrorCode error) {
   return out;
 }
 
-Coordinator find(Turn& turn, const RequestContext& context, const std::string& key,
-                 std::int8_t key_type) {
+Coordinator find(const Broker& broker, Turn& turn, const RequestContext& context,
+                 const std::string& key, std::int8_t key_type) {
   if (key_type != group_key && key_type != transaction_key) {
     Coordinator refused = refuse_coordinator(key, ErrorCode::invalid_request);
     if (key_type != share_key) refused.error_message = invalid_request_message;
@@ -41,9 +41,12 @@ Coordinator find(Turn& turn, const RequestContext& context, const std::string& k
                                        : ErrorCode::transactional_id_authorization_failed);
   const TopicImage* topic = turn.controller.internal_topic(
       key_type == group_key ? consumer_offsets_topic : transaction_state_topic);
-  if (topic == nullptr) return refuse_coordinator(key, ErrorCode::coordinator_not_available);
-  const auto index = static_cast<std::size_t>(
-      coordinator_partition(key, static_cast<int>(topic->partitions.size())));
+  const ClusterSettings& settings = broker.settings();
+  const auto index = static_cast<std::size_t>(coordinator_partition(
+      key, key_type == group_key ? settings.offsets_topic_num_partitions
+                                 : settings.transaction_state_log_num_partitions));
+  if (topic == nullptr || index >= topic->partitions.size())
+    return refuse_coordinator(key, ErrorCode::coordinator_not_available);
   const int leader_id = topic->partitions[index].leader_id;
   if (leader_id < 0) return refuse_coordinator(key, ErrorCode::coordinator_not_available);
   const Endpoint& address = turn.controller.broker(leader_id).on(context.identity->listener);
@@ -80,10 +83,10 @@ void find_coordinator(Broker& broker, Turn& turn, const RequestContext& context,
   FindCoordinatorResponse response;
   if (context.api_version >= 4) {
     for (const std::string& key : request.coordinator_keys)
-      response.coordinators.push_back(find(turn, context, key, request.key_type));
+      response.coordinators.push_back(find(broker, turn, context, key, request.key_type));
     return broker.reply(context, response);
   }
-  Coordinator found = find(turn, context, request.key, request.key_type);
+  Coordinator found = find(broker, turn, context, request.key, request.key_type);
   response.error_code = found.error_code;
   response.error_message = message_of(found.error_code);
   response.node_id = found.node_id;

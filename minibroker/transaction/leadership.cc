@@ -48,6 +48,10 @@ void TransactionCoordinator::load(std::int32_t partition, std::int32_t coordinat
   owned.is_loading = false;
   owned.coordinator_epoch = coordinator_epoch;
   owned.transactions = replay(batches);
+  // After the topic has grown, no request reaches an id that now maps to another partition.
+  std::erase_if(owned.transactions, [&](const auto& entry) {
+    return coordinator_partition(entry.first, settings_.partition_count) != partition;
+  });
   for (auto& [transactional_id, metadata] : owned.transactions) {
     note_status(transactional_id, metadata);
     TransactionStatus status = metadata.values().status;

@@ -65,6 +65,21 @@ void TransactionCoordinator::on_log_write(const LogWriteOutcome& outcome, Instan
   CHECK(pending != writes_.end());
   PendingWrite write = std::move(pending->second);
   writes_.erase(pending);
+  // Kafka spreads the tombstones of a sweep over batches that fit the log (KAFKA-13099).
+  if (outcome.error == ErrorCode::message_too_large && write.forgotten.size() > 1) {
+    const TopicPartition log{transaction_state_topic, write.partition};
+    for (const std::string& transactional_id : std::exchange(write.forgotten, {})) {
+      write.forgotten = {transactional_id};
+      writes_.emplace(next_number_, write);
+      log_writes_.push_back({.id = next_number_++,
+                             .partition = log,
+                             .records = {make_tombstone(transactional_id, now)},
+                             .timeout = settings_.request_timeout,
+                             .step = "tombstones",
+                             .subject = to_string(log)});
+    }
+    return;
+  }
   if (!write.forgotten.empty()) return on_forgotten(write, outcome.error);
 
   ErrorCode error = coordinator_write_error(outcome.error);

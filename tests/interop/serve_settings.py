@@ -163,6 +163,31 @@ def unsupported_values_only_warn():
         assert "has to be" in refusal({}, "-c", setting)
 
 
+def a_replication_factor_is_kept_or_named():
+    variable = "KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR"
+    for variables, options, is_lowered, error in [
+        ({}, [], False, 0), ({variable: "3"}, [], True, 0), ({variable: "3"}, ["--brokers=3"], False, 0),
+        ({}, ["--exact-replication"], False, 15), ({variable: "1"}, ["--exact-replication"], False, 0),
+    ]:
+        with serve(variables, *options) as server:
+            admin = Administration(FENCEPOST, f"127.0.0.2:{server.address[1]}")
+            found = admin.ask("FindCoordinator", 10, 3, {"key": "g", "keyType": 0}, may_fail=True)
+            assert (variable in server.warnings, found["errorCode"]) == (is_lowered, error), options
+    with serve({"KAFKA_LOG_PREALLOCATE": "true"}, "--topic=a:1:1:flush.ms=1") as server:
+        assert "no effect here: log.preallocate, flush.ms of topic a" in server.warnings
+
+
+def one_node_of_several_is_named():
+    voters = {"KAFKA_CONTROLLER_QUORUM_VOTERS": "1@a:9093,2@b:9093,3@c:9093"}
+    for variables, options, is_named in [
+        (voters, [], True), (voters, ["--brokers=3"], False), ({"KAFKA_PROCESS_ROLES": "broker"}, [], True),
+        ({"KAFKA_ZOOKEEPER_CONNECT": "zk:2181", "KAFKA_BROKER_ID": "2"}, [], True),
+        ({"KAFKA_CONTROLLER_QUORUM_VOTERS": "2@b:9093", "KAFKA_PROCESS_ROLES": "broker,controller"}, [], False),
+    ]:
+        with serve(variables, *options) as server:
+            assert ("--brokers" in server.warnings) == is_named, (variables, server.warnings)
+
+
 def api_versions_differ_only_as_documented():
     manual = (ROOT / "tests/real-kafka/README.md").read_text()
     lowest = {int(key): int(it) for key, it in re.findall(r"\((\d+)\) from v(\d)", manual)}
@@ -213,6 +238,8 @@ CASES = [
     topics_are_created_with_their_settings,
     every_setting_of_every_release_starts,
     unsupported_values_only_warn,
+    a_replication_factor_is_kept_or_named,
+    one_node_of_several_is_named,
     api_versions_differ_only_as_documented,
     the_health_check_needs_no_credentials,
 ]

@@ -31,6 +31,7 @@
 #include "tools/scenario/page/page.h"
 #include "tools/scenario/parse/settings.h"
 #include "tools/scenario/report/timeline/live_timeline.h"
+#include "tools/serve/cluster_warnings.h"
 #include "tools/serve/configured_listeners.h"
 #include "tools/serve/configured_security.h"
 #include "tools/serve/configured_topics.h"
@@ -54,6 +55,7 @@ struct ServeOptions {
   std::vector<std::string> advertised_listeners;
   std::optional<int> port;
   int broker_count = 1;
+  bool has_exact_replication = false;
   std::string as_version = "4.4";
   std::vector<std::string> features;
   std::vector<std::string> configuration;
@@ -122,6 +124,7 @@ Result<void> apply_properties(const ServeOptions& options, ClusterSettings& clus
   if (!warnings) return warnings.error();
   if (Result<void> added = add_option_topics(options.topics, cluster); !added) return added;
   add_variable_topics(topics, cluster, *warnings);
+  for (const std::string& line : cluster_warnings(*properties, cluster)) warnings->push_back(line);
   for (const std::string& line : *warnings) complain("fencepost serve: {}\n", line);
   return {};
 }
@@ -133,6 +136,7 @@ Result<ClusterSettings> cluster_settings(const ServeOptions& options, ServerSett
   ClusterSettings settings;
   settings.era = std::move(*era);
   settings.broker_count = options.broker_count;
+  settings.lowers_internal_replication = !options.has_exact_replication;
   settings.seed = options.seed;
   for (const std::string& feature : options.features) {
     if (Result<void> set = minibroker::set_feature(settings, feature); !set.ok()) {
@@ -334,6 +338,9 @@ void add_property_options(CLI::App& command, ServeOptions& options) {
   command.add_flag("--from-env", options.reads_environment,
                    "Read KAFKA_* and KAFKA_CFG_* variables as Kafka's container images do; they "
                    "override the file");
+  command.add_flag("--exact-replication", options.has_exact_replication,
+                   "Do not lower replication factors to the number of brokers. As in Kafka, too "
+                   "few brokers then have no coordinators");
   command
       .add_option("--advertised-listener", options.advertised_listeners,
                   "NAME://HOST:PORT to advertise to the clients of one listener")

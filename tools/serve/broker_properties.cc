@@ -122,6 +122,11 @@ std::vector<std::string> BrokerProperties::keys() const {
   return all;
 }
 
+std::string BrokerProperties::peek(const std::string& key) const {
+  const auto found = entries_.find(key);
+  return found == entries_.end() ? std::string() : found->second.value;
+}
+
 std::string BrokerProperties::use(const std::string& key) {
   const auto found = entries_.find(key);
   if (found == entries_.end()) return {};

@@ -22,7 +22,9 @@ class BrokerProperties {
   void put(const std::string& key, const std::string& value, const std::string& origin);
 
   [[nodiscard]] std::vector<std::string> keys() const;
-  // The value, or an empty string. Marks the key as used.
+  // The value, or an empty string.
+  [[nodiscard]] std::string peek(const std::string& key) const;
+  // The same, and marks the key as used.
   std::string use(const std::string& key);
   // The same for a comma-separated list, without empty items.
   std::vector<std::string> use_list(const std::string& key);

@@ -116,7 +116,7 @@ void add_variable_topics(const std::vector<std::string>& entries, ClusterSetting
     Result<TopicSettings> topic = parse_topic(entry, settings);
     if (!topic) warn(topic.error().text);
     if (!topic || !names.insert(topic->name).second) continue;
-    if (topic->replication_factor > settings.broker_count) {
+    if (settings.lowers_internal_replication && topic->replication_factor > settings.broker_count) {
       warn(fmt::format("{} gets replication factor {}, not {}; --brokers adds brokers", topic->name,
                        settings.broker_count, topic->replication_factor));
       topic->replication_factor = settings.broker_count;

@@ -1,6 +1,7 @@
 tools_sources += files(
   'broker_properties.cc',
   'broker_values.cc',
+  'cluster_warnings.cc',
   'configured_listeners.cc',
   'configured_security.cc',
   'configured_topics.cc',
