@@ -16,6 +16,7 @@ scenario_sources = real_cluster_sources + files(
 )
 subdir('scenario/parse')
 subdir('scenario/verbs')
+subdir('scenario/request')
 subdir('scenario/run')
 subdir('scenario/report')
 subdir('scenario/properties')

@@ -60,8 +60,16 @@ std::string readable(ByteView bytes) {
   return std::string(as_text(bytes));
 }
 
+bool spells_null(std::string_view text) {
+  while (text.size() > 1 && text.front() == '"' && text.back() == '"')
+    text = text.substr(1, text.size() - 2);
+  return text == "null";
+}
+
 std::string readable_or_null(const std::optional<SharedBytes>& bytes) {
-  return bytes ? readable(bytes->view()) : "null";
+  if (!bytes) return "null";
+  return spells_null(bytes->text()) ? '"' + std::string(bytes->text()) + '"'
+                                    : readable(bytes->view());
 }
 
 }  // namespace fencepost

@@ -26,7 +26,9 @@ std::size_t utf8_size(std::string_view text);
 
 // For people: the text itself where it is UTF-8 without control characters, else "0x01ff".
 std::string readable(ByteView bytes);
-// The same, or "null".
+// Whether the text is the word null within any number of pairs of double quotes, or none.
+bool spells_null(std::string_view text);
+// As readable(), or null. Bytes that spell null get a pair of quotes, so the two never look alike.
 std::string readable_or_null(const std::optional<SharedBytes>& bytes);
 
 }  // namespace fencepost

@@ -83,12 +83,30 @@ def nothing_foreign_can_be_changed(host):
         {"P.add_partitions_to_txn": "__consumer_offsets-0"},
         {"P.txn_offset_commit": {"group": "g", "offsets": {"a-0": 1}, "add_offsets": False,
                                  "producer_id": host.producer.id}},
+        {"O.request": {"api": "DeleteTopics", "fields": {"topics": {"topicId": "__consumer_offsets"}}}},
+        {"O.request": {"api": "DeleteGroups", "fields": {"groupsNames": ""}}},
+        {"O.request": {"api": "Fetch", "fields": {"replicaId": 2}}},
+        {"O.request": {"api": "ElectLeaders", "fields": {"topicPartitions": None}}},
+        {"O.request": "DeleteAcls"},
     ]  # fmt: skip
     steps = [{"P.init_producer_id": "t"}, *(it | {"expect": "REFUSED_LOCALLY"} for it in refused)]
     steps += [{"O.create_topics": "__theirs"}, {"O.delete_topics": "__theirs"}]
     play(host.owner, steps, "--clean")
     wait_for(lambda: host.contents() == before, seconds=20)
     assert host.client.end_offset("__theirs") == 1
+
+
+def requests_see_only_the_names_of_the_run(host):
+    before = host.contents()
+    file = str(ROOT / "tests/tools/kafka/requests.yaml")
+    host.guest.run("run", file, *host.login, "--prefix=team-a.", "--clean")
+    unbalanced = {"api": "ListTransactions", "fields": {"transactionalIdPattern": "a)|(.*"}}
+    steps = [
+        {"O.request": "ListGroups", "expect": {"groups": []}},
+        {"O.request": unbalanced, "expect": "INVALID_REGULAR_EXPRESSION"},
+    ]
+    play(host.owner, steps, "--clean")
+    wait_for(lambda: host.contents() == before, seconds=20)
 
 
 def offsets_outside_a_transaction_are_refused(host):
@@ -211,6 +229,7 @@ def another_cluster_at_the_address_is_left_alone(host):
 
 CASES = [
     nothing_foreign_can_be_changed,
+    requests_see_only_the_names_of_the_run,
     offsets_outside_a_transaction_are_refused,
     clean_removes_transactions_members_groups_and_topics,
     clean_outlasts_a_lost_terminal_or_pipe,

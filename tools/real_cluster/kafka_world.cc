@@ -40,7 +40,9 @@ Result<void> KafkaWorld::prepare(const std::string& name_prefix, bool is_new) {
   std::vector<minibroker::TopicSettings> topics = plan_.topics;
   for (minibroker::TopicSettings& topic : topics) topic.name.insert(0, name_prefix);
   if (is_new) {
-    topics.insert(topics.end(), {plan_.offsets_topic, plan_.transaction_topic});
+    // With too few brokers, Kafka itself tries to create the topic, and fails.
+    for (const minibroker::TopicSettings& internal : {plan_.offsets_topic, plan_.transaction_topic})
+      if (internal.replication_factor <= plan_.shape.brokers) topics.push_back(internal);
     settler_.settle();
     if (!plan_.names_producer_ids) allocate_producer_ids();
   }

@@ -6,10 +6,13 @@
 #include <asio/detached.hpp>
 
 #include <algorithm>
+#include <deque>
 
 #include "protocol/messages/create_topics.h"
 #include "tools/scenario/guest/guest_plan.h"
+#include "tools/scenario/parse/saved_values.h"
 #include "tools/scenario/report/cluster_watch.h"
+#include "tools/scenario/run/setting_notes.h"
 #include "tools/scenario/run/simulated_faults.h"
 #include "tools/scenario/run/stage.h"
 #include "tools/scenario/run/world_choice.h"
@@ -78,6 +81,10 @@ class VariantRun {
     if (!options_.bootstrap.empty())
       for (const std::string& line : real_name_lines(scenario_, variant_, opened_.name_prefix))
         report_.note(line);
+    if (world().cluster() != nullptr)
+      for (const std::string& line : setting_notes(
+               scenario_, variant_, cluster_settings(scenario_, variant_, options_.as_version, {})))
+        report_.note(line);
     for (const auto* list : {&scenario_.always, &scenario_.finally})
       for (const NamedProperty& it : *list)
         if (properties_.count(it.name) == 0) properties_[it.name] = make_property(it.name);
@@ -132,9 +139,17 @@ class VariantRun {
 
   void run_steps() {
     int number = 0;
-    for (const Step& step : scenario_.steps) {
+    std::optional<Scenario> names;
+    for (const Step& written : scenario_.steps) {
       ++number;
-      if (!step.runs_in(variant_.name)) continue;
+      if (!written.runs_in(variant_.name)) continue;
+      if (!written.uses.empty()) {
+        if (!names) names = with_distinct_names(scenario_);
+        Result<Step> filled = with_saved_values(written, saved_, *names, variant_.name);
+        if (!filled) return report_.failure(filled.error().text, written.place.line);
+        filled_steps_.push_back(std::move(*filled));
+      }
+      const Step& step = written.uses.empty() ? written : filled_steps_.back();
       StepReport report;
       report.step = &step;
       report.number = number;
@@ -281,13 +296,25 @@ class VariantRun {
   }
 
   void take_answer(StepRun& run, StepReport& report) {
-    name_missing_acl(run.step->verb->name, run.answer);
+    name_missing_acl(acl_verb_of(*run.step), run.answer);
     report.answer = run.answer;
     take_exchanges(*run.actor, *run.step, report);
     deeds_.take(run.deeds);
     report.expected =
         report.step->expect ? report.step->expect->in(variant_.name) : expected_of(*run.step);
     report.mismatch = compare(report.expected, run.answer);
+    save_values(*run.step, run.answer, report);
+    if (report.step != run.step) save_values(*report.step, run.answer, report);
+  }
+
+  void save_values(const Step& step, const Answer& answer, StepReport& report) {
+    for (const Node::Entry& entry : step.saves.entries) {
+      Result<Node> value = value_at(answer.all_values(), entry.value.text);
+      if (value.ok())
+        saved_[entry.key] = std::move(*value);
+      else if (!report.mismatch)
+        report.mismatch = Mismatch{"a value to save at " + entry.value.text, value.error().text};
+    }
   }
 
   // Look-ups are shown only to whom they are the matter.
@@ -352,8 +379,10 @@ class VariantRun {
   const Variant& variant_;
   const RunOptions& options_;
   Report& report_;
-  OpenedWorld opened_;  // its world has moved to the stage
+  OpenedWorld opened_;             // its world has moved to the stage
+  std::deque<Step> filled_steps_;  // they have to outlive the stage
   Stage stage_;
+  SavedValues saved_;
   std::optional<SimulatedFaults> simulated_faults_;
   std::map<std::string, const Outcome*> awaited_outcomes_;
   Instant start_;

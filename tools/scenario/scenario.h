@@ -21,9 +21,16 @@ namespace fencepost::scenario {
 
 using protocol::ApiKey;
 
+struct Header {
+  std::string key;
+  std::optional<std::string> value;
+  bool operator==(const Header&) const = default;
+};
+
 struct KeyValue {
   std::optional<std::string> key;
   std::optional<std::string> value;  // nothing: a tombstone
+  std::vector<Header> headers = {};
   bool operator==(const KeyValue&) const = default;
 };
 
@@ -31,9 +38,10 @@ struct NullArgument {
   bool operator==(const NullArgument&) const = default;
 };
 using OffsetMap = std::map<TopicPartition, std::int64_t>;
+// A Node is the fields of a request, or an argument that waits for a saved value.
 using ArgumentValue = std::variant<NullArgument, bool, std::int64_t, Duration, std::string,
                                    std::vector<TopicPartition>, std::vector<std::string>, OffsetMap,
-                                   std::vector<KeyValue>>;
+                                   std::vector<KeyValue>, Node>;
 
 // The arguments of a step, by name.
 class Arguments {
@@ -60,6 +68,8 @@ class Arguments {
   std::vector<KeyValue> records(const std::string& name) const {
     return get<std::vector<KeyValue>>(name).value_or(std::vector<KeyValue>{});
   }
+
+  Node tree(const std::string& name) const { return get<Node>(name).value_or(Node{}); }
 
  private:
   template <class T>
@@ -102,6 +112,17 @@ struct Prediction {
   VariantText answer;
 };
 
+// What the fields of a `request` step name, in their order, and which versions have those fields.
+struct RequestOutline {
+  protocol::Versions versions;
+  std::vector<std::string> topics;
+  std::vector<std::string> groups;
+  std::vector<std::string> transactional_ids;
+  std::optional<std::int32_t> partition;  // the first one
+  std::optional<std::int32_t> broker;     // whose configuration it is about
+  bool has_topic_ids = false;
+};
+
 struct Step {
   Place place;
   std::string actor;  // empty for world verbs
@@ -120,6 +141,9 @@ struct Step {
   std::string premise = {};       // a given fact, shown before the result
   VariantText harm = {};          // the damage that the expected result does
   std::optional<Prediction> predict = {};
+  RequestOutline request = {};
+  Node saves = {};                  // a map from names to paths in the result
+  std::set<std::string> uses = {};  // the saved values in its arguments and expectation
 
   bool runs_in(const std::string& variant) const;
 };

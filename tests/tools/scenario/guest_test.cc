@@ -3,6 +3,7 @@
 #include "protocol/frames.h"
 #include "protocol/messages/delete_topics.h"
 #include "protocol/messages/elect_leaders.h"
+#include "protocol/messages/fetch.h"
 #include "protocol/messages/incremental_alter_configs.h"
 #include "protocol/messages/metadata.h"
 #include "protocol/messages/produce.h"
@@ -34,6 +35,9 @@ TEST_CASE("A topic id is admitted only if it belongs to the run", "[tools][guest
     protocol::ProduceRequest produce;
     produce.topic_data.emplace_back().topic_id = id;
     CHECK(is_admitted(ledger, produce, 13) == (id == Uuid{{1}}));
+    protocol::FetchRequest fetch;
+    fetch.topics.emplace_back().topic_id = id;
+    CHECK(is_admitted(ledger, fetch, 13) == (id == Uuid{{1}}));
     protocol::DeleteTopicsRequest deletion;
     deletion.topics.emplace_back().topic_id = id;
     CHECK(is_admitted(ledger, deletion, 6) == (id == Uuid{{1}}));

@@ -7,24 +7,6 @@
 using namespace fencepost;
 using namespace fencepost::scenario;
 
-namespace {
-
-bool is_green(const std::string& head, const std::string& steps) {
-  const Ran ran = run(in_a_small_world(head, steps));
-  UNSCOPED_INFO(ran.text);
-  return ran.ok;
-}
-
-std::string errors_of(const std::string& steps, const std::string& head = "") {
-  const std::string file = "title: t\ntopics: {a: {}, b: {}}\nvariants: [{name: x}, {name: y}]\n" +
-                           head + "steps:\n" + steps;
-  std::string text;
-  for (const Mistake& it : parse_scenario("f", file).mistakes) text += to_string("f", it) + "\n";
-  return text;
-}
-
-}  // namespace
-
 TEST_CASE("A map's own keys win over merged ones, and earlier merges over later",
           "[tools][language]") {
   CHECK(is_green("as_version: 4.1.0\n", R"(

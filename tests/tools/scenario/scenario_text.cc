@@ -49,4 +49,18 @@ bool contains(const Ran& ran, const std::string& part) {
   return contains(ran.text, part);
 }
 
+bool is_green(const std::string& head, const std::string& steps) {
+  const Ran ran = run(in_a_small_world(head, steps));
+  UNSCOPED_INFO(ran.text);
+  return ran.ok;
+}
+
+std::string errors_of(const std::string& steps, const std::string& head) {
+  const std::string file = "title: t\ntopics: {a: {}, b: {}}\nvariants: [{name: x}, {name: y}]\n" +
+                           head + "steps:\n" + steps;
+  std::string text;
+  for (const Mistake& it : parse_scenario("f", file).mistakes) text += to_string("f", it) + "\n";
+  return text;
+}
+
 }  // namespace fencepost::scenario

@@ -22,6 +22,11 @@ struct Ran {
 };
 Ran run(const Scenario& scenario, RunOptions options = {}, ReportMode mode = ReportMode::text);
 
+// Runs the steps in_a_small_world(), and shows the output when the test fails.
+bool is_green(const std::string& head, const std::string& steps);
+// The mistakes of a file with the topics a and b and the variants x and y.
+std::string errors_of(const std::string& steps, const std::string& head = "");
+
 // Shows the text when the test fails.
 bool contains(const std::string& text, const std::string& part);
 bool contains(const Ran& ran, const std::string& part);

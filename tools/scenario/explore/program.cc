@@ -12,8 +12,8 @@ bool are_alike(const ProgramStep& one, const ProgramStep& other) {
   const Step& a = *one.step;
   const Step& b = *other.step;
   return one.stretch == other.stretch && a.verb == b.verb && !a.verb->name.starts_with("join") &&
-         a.source == b.source && !a.expect && !b.expect && a.lose_reply == b.lose_reply &&
-         a.retry == b.retry;
+         !a.verb->is_request() && a.source == b.source && !a.expect && !b.expect &&
+         a.lose_reply == b.lose_reply && a.retry == b.retry;
 }
 
 }  // namespace
@@ -37,13 +37,17 @@ Program::Program(const Scenario& scenario, const Variant& variant)
 
 bool reconfigures_cluster(const Step& step) {
   const std::string_view verb = step.verb->name;
+  const auto has_headers = [](const KeyValue& it) { return !it.headers.empty(); };
+  if (step.verb->is_request() || step.arguments.has("headers") ||
+      std::ranges::any_of(step.arguments.records("records"), has_headers))
+    return true;
   return verb.starts_with("create_") || verb.starts_with("delete_") || verb.starts_with("alter_") ||
          verb == "update_features" || verb == "elect_leaders";
 }
 
 void Program::classify(const Step& step) {
   const Outcome* outcome = expected(step);
-  if (step.arguments.has("producer_id") ||
+  if (step.arguments.has("producer_id") || step.verb->is_request() ||
       (outcome != nullptr && outcome->values.find("producer_id") != nullptr))
     names_producer_ids_ = true;
   const bool is_scripted_fault =
@@ -152,6 +156,10 @@ std::vector<Mistake> step_refusals(const Scenario& scenario) {
       mistakes.push_back({step.place,
                           "explore holds and releases requests itself; write "
                           "explore: {held: 1} instead"});
+    if (!step.saves.is_null())
+      mistakes.push_back({step.place,
+                          "explore reorders steps, so a value may not be saved yet when it is "
+                          "used; leave out 'save'"});
     if (step.as || verb == "await")
       mistakes.push_back(
           {step.place, "explore chooses the order of steps itself; leave out 'as' and 'await'"});

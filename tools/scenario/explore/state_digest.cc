@@ -12,6 +12,7 @@
 #include <algorithm>
 
 #include "tools/scenario/explore/execution.h"
+#include "tools/scenario/parse/records.h"
 
 namespace fencepost::scenario {
 
@@ -125,8 +126,7 @@ void add(Digest& digest, const Owners& owners, const Actor& actor) {
   digest.add(actor.is_transaction_used);
   if (!actor.consumed) return;
   for (const auto& [partition, offset] : actor.consumed->next_offsets) digest.add(offset);
-  for (const KeyValue& it : actor.consumed->records)
-    digest.add(it.key.value_or("null") + "=" + it.value.value_or("null") + "\n");
+  for (const KeyValue& it : actor.consumed->records) digest.add(to_string(it) + "\n");
 }
 
 // Whether more than a listed member's session may be timed from a step: expiry, retention, or a
@@ -185,7 +185,8 @@ std::uint64_t Execution::digest_of_sender(std::size_t actor) const {
   return digest.value();
 }
 
-// Snapshots do not show configs or features. The state in which they changed stands for them.
+// Snapshots do not show configs, features, headers or all that a `request` can change. The state in
+// which they changed stands for them.
 void Execution::note_reconfiguration(const Step& step) {
   if (!reconfigures_cluster(step)) return;
   reconfigurations_.add(static_cast<std::int64_t>(digest()));

@@ -3,6 +3,7 @@
 #include <optional>
 #include <vector>
 
+#include "protocol/catalog.h"
 #include "protocol/frames.h"
 #include "protocol/messages/alter_partition_reassignments.h"
 #include "protocol/messages/create_partitions.h"
@@ -20,11 +21,13 @@ namespace {
 struct ChangedNames {
   std::vector<std::string> topics;
   std::vector<Uuid> topic_ids;
+  std::vector<Uuid> fetched_ids;  // a literal id gets no prefix, so it could be anybody's
   std::vector<std::string> groups;
   std::vector<std::string> transactional_ids;
   // Whose state it writes into __consumer_offsets, which all groups share.
   std::optional<std::int64_t> producer_id;
   bool has_whole_cluster = false;
+  bool has_group_config = false;
 
   void add_topic(const std::string& name, const Uuid& id) {
     if (!name.empty()) topics.push_back(name);
@@ -38,7 +41,6 @@ bool is_read_only(protocol::ApiKey key) {
                                                     sasl_handshake,
                                                     sasl_authenticate,
                                                     find_coordinator,
-                                                    fetch,
                                                     list_offsets,
                                                     offset_for_leader_epoch,
                                                     offset_fetch,
@@ -50,6 +52,13 @@ bool is_read_only(protocol::ApiKey key) {
                                                     describe_producers,
                                                     describe_configs,
                                                     describe_cluster,
+                                                    describe_topic_partitions,
+                                                    describe_log_dirs,
+                                                    describe_quorum,
+                                                    describe_acls,
+                                                    describe_client_quotas,
+                                                    describe_user_scram_credentials,
+                                                    list_config_resources,
                                                     list_partition_reassignments};
   return read_only.contains(key);
 }
@@ -68,6 +77,13 @@ void add_changed(const Request& it, ChangedNames& names) {
 void add_changed(const protocol::MetadataRequest& it, ChangedNames& names) {
   if (it.allow_auto_topic_creation && it.topics)
     for (const auto& topic : *it.topics) names.add_topic(topic.name.value_or(""), Uuid());
+}
+
+// A leader believes what a follower's Fetch says about its replica, and moves the high watermark.
+void add_changed(const protocol::FetchRequest& it, ChangedNames& names) {
+  names.has_whole_cluster = it.replica_id >= 0 || it.replica_state.replica_id >= 0;
+  for (const auto& topic : it.topics)
+    if (!topic.topic_id.is_zero()) names.fetched_ids.push_back(topic.topic_id);
 }
 
 void add_changed(const protocol::ProduceRequest& it, ChangedNames& names) {
@@ -116,8 +132,10 @@ void add_changed(const protocol::ElectLeadersRequest& it, ChangedNames& names) {
 
 void add_changed(const protocol::IncrementalAlterConfigsRequest& it, ChangedNames& names) {
   constexpr std::int8_t topic_resource = 2;
+  constexpr std::int8_t group_resource = 32;
   for (const auto& resource : it.resources) {
     if (resource.resource_type != topic_resource) names.has_whole_cluster = true;
+    if (resource.resource_type == group_resource) names.has_group_config = true;
     names.topics.push_back(resource.resource_name);
   }
 }
@@ -130,7 +148,7 @@ ChangedNames changed_by(protocol::ApiKey key, int version, const SharedBytes& bo
     if (request.ok()) add_changed(*request, names);
     if (!request) names.has_whole_cluster = true;
   };
-  if (!with_message_of<MetadataRequest, ProduceRequest, InitProducerIdRequest,
+  if (!with_message_of<MetadataRequest, FetchRequest, ProduceRequest, InitProducerIdRequest,
                        AddPartitionsToTxnRequest, AddOffsetsToTxnRequest, TxnOffsetCommitRequest,
                        EndTxnRequest, WriteTxnMarkersRequest, JoinGroupRequest, SyncGroupRequest,
                        HeartbeatRequest, LeaveGroupRequest, ConsumerGroupHeartbeatRequest,
@@ -161,13 +179,23 @@ bool GuestLedger::may_hang(protocol::ApiKey key, int version, const SharedBytes&
 Result<void> GuestLedger::admit(protocol::ApiKey key, int version, const SharedBytes& body) {
   if (is_read_only(key)) return {};
   const auto refusal = [key](const std::string& what) {
-    return Error{ErrorKind::not_encodable, std::string(to_string(key)) + " would change " + what +
-                                               ", which this run did not create"};
+    return Error{ErrorKind::not_encodable,
+                 std::string(to_string(key)) +
+                     (key == protocol::ApiKey::fetch ? " would touch " : " would change ") + what +
+                     ", which this run did not create"};
   };
   ChangedNames names = changed_by(key, version, body);
+  if (names.has_group_config)
+    return Error{
+        ErrorKind::not_encodable,
+        "--clean does not remove a group's configuration, so a guest cannot set it; use --kafka"};
   if (names.has_whole_cluster) return refusal("the cluster");
-  for (const Uuid& id : names.topic_ids)
-    names.topics.push_back(topic_names_.contains(id) ? topic_names_.at(id) : to_string(id));
+  const auto name_of = [this](const Uuid& id) {
+    return topic_names_.contains(id) ? topic_names_.at(id) : to_string(id);
+  };
+  for (const Uuid& id : names.topic_ids) names.topics.push_back(name_of(id));
+  for (const Uuid& id : names.fetched_ids)
+    if (!protocol::parse_internal_topic(name_of(id))) names.topics.push_back(name_of(id));
   for (const std::string& it : names.topics)
     if (!it.starts_with(prefix_)) return refusal("the topic " + it);
   for (const std::string& it : names.groups)

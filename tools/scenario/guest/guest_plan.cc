@@ -4,7 +4,9 @@
 #include <array>
 #include <set>
 
+#include "minibroker/base/internal_topics.h"
 #include "protocol/base/text.h"
+#include "tools/scenario/request/request_fields.h"
 
 namespace fencepost::scenario {
 
@@ -35,23 +37,29 @@ constexpr std::array verb_acls{
     VerbAcls{"init_producer_id end_txn", {"", "", "WRITE"}},
     VerbAcls{"add_partitions_to_txn produce transform", {"WRITE", "", "WRITE"}},
     VerbAcls{"add_offsets_to_txn txn_offset_commit", {"READ", "READ", "WRITE"}},
-    VerbAcls{"join join_group sync_group heartbeat leave_group offset_commit consume",
+    VerbAcls{"join join_group sync_group heartbeat leave_group offset_commit consume "
+             "consumer_group_heartbeat",
              {"READ", "READ"}},
-    VerbAcls{"offset_fetch describe_groups", {"DESCRIBE", "DESCRIBE"}},
+    VerbAcls{"offset_fetch describe_groups consumer_group_describe list_groups",
+             {"DESCRIBE", "DESCRIBE"}},
     VerbAcls{"offset_delete", {"READ", "DELETE"}},
     VerbAcls{"delete_groups", {"", "DELETE"}},
     VerbAcls{"fetch read recover describe_producers", {"READ"}},
-    VerbAcls{"list_offsets watermarks metadata", {"DESCRIBE"}},
+    VerbAcls{"list_offsets watermarks metadata offset_for_leader_epoch describe_topic_partitions",
+             {"DESCRIBE"}},
     VerbAcls{"find_coordinator", {"", "DESCRIBE", "DESCRIBE"}},
     VerbAcls{"describe_transactions list_transactions", {"DESCRIBE", "", "DESCRIBE"}},
     VerbAcls{"create_topics", {"CREATE"}},
     VerbAcls{"create_partitions", {"ALTER"}},
     VerbAcls{"delete_topics delete_records", {"DELETE"}},
-    VerbAcls{"alter_configs", {"ALTER_CONFIGS"}},
+    VerbAcls{"alter_configs incremental_alter_configs", {"ALTER_CONFIGS"}},
     VerbAcls{"describe_configs", {"DESCRIBE_CONFIGS", "", "", "DESCRIBE_CONFIGS"}},
     VerbAcls{"write_txn_markers elect_leaders alter_partition_reassignments",
              {"DESCRIBE", "", "", "ALTER"}},
-    VerbAcls{"list_partition_reassignments", {"", "", "", "DESCRIBE"}},
+    VerbAcls{"list_partition_reassignments describe_log_dirs describe_quorum describe_acls "
+             "describe_user_scram_credentials",
+             {"", "", "", "DESCRIBE"}},
+    VerbAcls{"describe_client_quotas list_config_resources", {"", "", "", "DESCRIBE_CONFIGS"}},
     VerbAcls{"start state stop", {"READ WRITE DESCRIBE_CONFIGS", "READ", "WRITE"}},
 };
 
@@ -73,8 +81,13 @@ ByAclResource names_in(const Scenario& scenario, const Variant& variant) {
     if (step.verb->name == "create_topics") topics.insert(step.arguments.text("name").value_or(""));
     if (const auto group = step.arguments.text("group")) groups.insert(*group);
     if (const auto id = step.arguments.text("transactional_id")) transactional_ids.insert(*id);
+    topics.insert(step.request.topics.begin(), step.request.topics.end());
+    groups.insert(step.request.groups.begin(), step.request.groups.end());
+    transactional_ids.insert(step.request.transactional_ids.begin(),
+                             step.request.transactional_ids.end());
     if (step.verb->name == "start") transactional_ids.insert("fencepost*");
   }
+  std::erase_if(topics, minibroker::is_internal_topic);
   return names;
 }
 
@@ -97,13 +110,17 @@ std::string needed_acls(const Scenario& scenario, const Variant& variant) {
   add_verb_acls("create_topics", operations);
   for (const Step& step : scenario.steps)
     if (step.verb->kind != VerbKind::world && step.runs_in(variant.name))
-      add_verb_acls(step.verb->name, operations);
+      add_verb_acls(acl_verb_of(step), operations);
   std::vector<std::string> parts;
   for (std::size_t i = 0; i < names.size(); ++i)
     if (!operations[i].empty() && (!names[i].empty() || acl_resources[i].label.empty()))
       parts.push_back(fencepost::join(operations[i], ", ") + " on " +
                       std::string(acl_resources[i].name));
   return parts.empty() ? "none" : fencepost::join(parts, "; ");
+}
+
+std::string acl_verb_of(const Step& step) {
+  return protocol::snake_case(step.verb->is_request() ? requested_api(step).name : step.verb->name);
 }
 
 std::string missing_acl(std::string_view verb, const std::string& failure,

@@ -17,6 +17,9 @@ std::vector<std::string> real_name_lines(const Scenario& scenario, const Variant
 // "READ, WRITE on Topic; WRITE on TransactionalId"
 std::string needed_acls(const Scenario& scenario, const Variant& variant);
 
+// The verb whose ACLs the step needs. For a `request` it is the name of the API, written as a verb.
+std::string acl_verb_of(const Step& step);
+
 // The ACL that a step of this verb lacks, if `failure` names an authorization error; else empty.
 std::string missing_acl(std::string_view verb, const std::string& failure,
                         const std::string& prefix);

@@ -41,7 +41,10 @@ bool stays_within_own_names(const Step& step) {
                                                    fetch,
                                                    describe_transactions,
                                                    describe_producers,
-                                                   delete_records};
+                                                   delete_records,
+                                                   offset_for_leader_epoch,
+                                                   consumer_group_heartbeat,
+                                                   consumer_group_describe};
   return step.verb->api ? harmless.contains(*step.verb->api) : !is_cluster_step(*step.verb);
 }
 
@@ -68,7 +71,7 @@ void plan_internal_topics(const minibroker::ClusterSettings& settings, bool are_
     return minibroker::TopicSettings{
         name,
         set(key, partitions),
-        set(prefix + ".replication.factor", std::min(replicas, brokers)),
+        set(prefix + ".replication.factor", replicas),
         {{"cleanup.policy", "compact"}, {"segment.bytes", std::to_string(segment_bytes)}}};
   };
   plan.offsets_topic = topic(
@@ -78,9 +81,8 @@ void plan_internal_topics(const minibroker::ClusterSettings& settings, bool are_
                                  settings.transaction_state_log_num_partitions,
                                  settings.transaction_state_log_replication_factor,
                                  settings.transaction_state_log_segment_bytes);
-  const int in_sync_min = set(
-      "transaction.state.log.min.isr",
-      std::min(settings.transaction_state_log_min_isr, plan.transaction_topic.replication_factor));
+  const int in_sync_min =
+      set("transaction.state.log.min.isr", settings.transaction_state_log_min_isr);
   plan.transaction_topic.config["min.insync.replicas"] = std::to_string(in_sync_min);
   plan.transaction_topic.config["unclean.leader.election.enable"] = "false";
 }
@@ -126,13 +128,14 @@ ClusterPlan plan_cluster(const scenario::Scenario& scenario, const scenario::Var
   for (const Step& step : scenario.steps) {
     if (!step.runs_in(variant.name)) continue;
     plan.shape.has_separate_controller |= fails_a_node(step);
-    plan.names_producer_ids |= mentions(step, variant.name, "producer_id");
+    for (const char* spelling : {"producer_id", "producerId", "ProducerId"})
+      plan.names_producer_ids |= mentions(step, variant.name, spelling);
     names_internal_topics |= mentions(step, variant.name, "__");
     is_contained &= stays_within_own_names(step);
     // Within a session, a Fetch request does not name its topics.
     const protocol::Api* api = protocol::find_api(step.arguments.text("api").value_or(""));
     if (api != nullptr && api->key == protocol::ApiKey::fetch && step.arguments.has("topic"))
-      plan.shape.settings["max.incremental.fetch.session.cache.slots"] = "0";
+      plan.shape.settings.emplace("max.incremental.fetch.session.cache.slots", "0");
   }
   // With several brokers, a prefix would move the coordinators.
   plan.can_share_cluster =

@@ -13,22 +13,24 @@
 
 namespace fencepost::scenario {
 
-namespace {
-
-// For the checks of cluster steps, which search all steps for a name: one step for each name.
 Scenario with_distinct_names(const Scenario& scenario) {
   Scenario names;
   names.topics = scenario.topics;
   names.brokers = scenario.brokers;
   names.variants = scenario.variants;
-  std::set<std::array<std::optional<std::string>, 3>> seen;
-  for (const Step& step : scenario.steps)
-    if (!step.actor.empty() && seen.insert({step.actor, step.arguments.text("name"),
-                                            step.arguments.text("transactional_id")})
-                                   .second)
+  std::set<std::string> seen;
+  for (const Step& step : scenario.steps) {
+    const std::array key{step.actor, step.arguments.text("name").value_or("\n"),
+                         step.arguments.text("transactional_id").value_or("\n"),
+                         fencepost::join(step.request.topics, " "),
+                         fencepost::join(step.request.transactional_ids, " ")};
+    if (!step.actor.empty() && seen.insert(fencepost::join(key, "\n")).second)
       names.steps.push_back(step);
+  }
   return names;
 }
+
+namespace {
 
 class StepChecker {
  public:
@@ -97,6 +99,10 @@ class StepChecker {
     if (changed) check_topic(step.place, *changed, 0);
     if (changed && step.arguments.has("broker"))
       mistakes_.add(step.place, "give 'topic' or 'broker', not both");
+    // A `request` may name a topic that does not exist, and may create it.
+    const auto api = step.verb->api;
+    if (api == ApiKey::create_topics || api == ApiKey::create_partitions || api == ApiKey::metadata)
+      for (const std::string& topic : step.request.topics) topics_[topic] = partitions_unknown;
     if (step.verb->name != "create_topics" && step.verb->name != "create_partitions") return;
     // One that exists stays as it is, and below 0 the brokers decide.
     const int count = static_cast<int>(step.arguments.integer("partitions").value_or(1));
@@ -109,83 +115,35 @@ class StepChecker {
     if (!version || !step.verb->api) return;
     const protocol::Versions versions = protocol::find_api(*step.verb->api)->versions();
     if (!versions.contains(static_cast<int>(*version)))
-      mistakes_.add(step.place, in_quotes(step.verb->name) + " has the versions " +
-                                    std::to_string(versions.first) + " to " +
-                                    std::to_string(versions.last) + ", not " +
-                                    std::to_string(*version));
+      mistakes_.add(step.place,
+                    in_quotes(step.arguments.text("api").value_or(std::string(step.verb->name))) +
+                        " has the versions " + std::to_string(versions.first) + " to " +
+                        std::to_string(versions.last) + ", not " + std::to_string(*version));
   }
 
-  // The verb whose answer an expectation of this step is about.
-  const VerbSpec* answering_verb(const Step& step) const {
-    if (step.verb->name != "await" && step.verb->name != "release") return step.verb;
+  // The step whose answer this step expects or saves.
+  const Step* answering_step(const Step& step) const {
+    if (step.verb->name != "await" && step.verb->name != "release") return &step;
     const auto at = answering_.find(step.arguments.text("name").value_or(""));
     return at == answering_.end() ? nullptr : at->second;
   }
 
   void check_expected_values(const Step& step) {
-    const VerbSpec* verb = answering_verb(step);
-    if (!step.expect) return;
-    if (verb == nullptr) {
+    if (!step.expect && step.saves.is_null()) return;
+    const Place place = step.expect ? step.expect->place : step.saves.place;
+    const std::string key = step.expect ? "'expect'" : "'save'";
+    const Step* answering = answering_step(step);
+    if (answering == nullptr) {
       const std::string name = step.arguments.text("name").value_or("");
       if (held_.contains(name))
-        mistakes_.add(
-            step.expect->place,
-            in_quotes(name) + " is a hold rule; put 'expect' on the step that sent the request");
+        mistakes_.add(place, in_quotes(name) + " is a hold rule; put " + key +
+                                 " on the step that sent the request");
       return;
     }
-    if (step.expect->otherwise) check_outcome(*verb, *step.expect->otherwise);
-    for (const auto& [variant, outcome] : step.expect->by_variant) check_outcome(*verb, outcome);
-    if (verb->kind == VerbKind::world || verb->kind == VerbKind::actor)
-      mistakes_.add(step.expect->place,
-                    in_quotes(verb->name) + " has no result, so it cannot have 'expect'");
-  }
-
-  void check_outcome(const VerbSpec& verb, const Outcome& outcome) {
-    for (const Node::Entry& entry : outcome.values.entries) {
-      if (entry.key == "error") continue;
-      const ReturnSpec* spec = verb.find_return(entry.key);
-      if (spec == nullptr) {
-        std::vector<std::string> names{"error"};
-        for (const ReturnSpec& it : verb.returns) names.emplace_back(it.name);
-        mistakes_.add(entry.place, "the answer of " + in_quotes(verb.name) + " has no " +
-                                       in_quotes(entry.key) + suggestion(entry.key, names));
-      } else if (!has_shape(entry.value, spec->shape)) {
-        mistakes_.add(entry.value.place, in_quotes(entry.key) + " is " + shape_name(spec->shape) +
-                                             ", not " + in_quotes(to_string(entry.value)));
-      }
-    }
-  }
-
-  static bool has_shape(const Node& node, Shape shape) {
-    switch (shape) {
-      case Shape::number:
-        return node.is_scalar() && parse_number<std::int64_t>(node.text).has_value();
-      case Shape::text:
-        return node.is_scalar();
-      case Shape::boolean:
-        return node.is_scalar() && parse_boolean(node.text).has_value();
-      case Shape::list:
-        return node.is_list();
-      case Shape::map:
-        return node.is_map();
-    }
-    return false;
-  }
-
-  static std::string shape_name(Shape shape) {
-    switch (shape) {
-      case Shape::number:
-        return "a whole number";
-      case Shape::text:
-        return "a text";
-      case Shape::boolean:
-        return "true or false";
-      case Shape::list:
-        return "a list [a, b]";
-      case Shape::map:
-        return "a map {a: b}";
-    }
-    return {};
+    check_results(step, *answering, mistakes_);
+    const VerbSpec& verb = *answering->verb;
+    if (verb.kind == VerbKind::world || verb.kind == VerbKind::actor)
+      mistakes_.add(place, in_quotes(verb.name) + " has no result, so it cannot have " + key);
   }
 
   void check_names(const Step& step) {
@@ -194,7 +152,7 @@ class StepChecker {
         mistakes_.add(step.place, "the name " + in_quotes(*given) + " is taken already");
       givers_[*given].push_back(&step);
       (step.as ? started_ : held_).insert(*given);
-      if (step.verb->kind != VerbKind::world) answering_[*given] = step.verb;
+      if (step.verb->kind != VerbKind::world) answering_[*given] = &step;
     }
     const std::string name = step.arguments.text("name").value_or("");
     if (step.verb->name == "await" && !name.empty() && started_.count(name) == 0)
@@ -324,13 +282,14 @@ class StepChecker {
   std::set<std::string> started_, held_;
   std::set<std::string> producers_, groups_, consumers_;
   std::map<std::string, std::vector<const Step*>> givers_, ends_;  // by the name of `as` or `hold`
-  std::map<std::string, const VerbSpec*> answering_;
+  std::map<std::string, const Step*> answering_;
 };
 
 }  // namespace
 
 void check_steps(const Scenario& scenario, Mistakes& mistakes) {
   StepChecker(scenario, mistakes).check();
+  check_saved_names(scenario, mistakes);
 }
 
 }  // namespace fencepost::scenario

@@ -225,7 +225,7 @@ std::string to_string(const Node& node) {
     case NodeKind::null:
       return "null";
     case NodeKind::scalar:
-      return node.text;
+      return spells_null(node.text) ? '"' + node.text + '"' : node.text;
     case NodeKind::list:
       for (const Node& item : node.items) parts.push_back(to_string(item));
       return "[" + joined(parts) + "]";

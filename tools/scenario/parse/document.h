@@ -30,7 +30,8 @@ struct Node {
   Place place;
   std::string text;         // of a scalar
   std::vector<Node> items;  // of a list
-  // Of a map, in the order of the file; the place of the key comes with it.
+  // Of a map, in the order of the file; the place of the key comes with it. A scalar in a result
+  // has entries if its text only displays it: the parts of a record, or the `id` behind a name.
   struct Entry;
   std::vector<Entry> entries;
 

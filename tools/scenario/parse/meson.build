@@ -1,9 +1,12 @@
 scenario_sources += files(
+  'check_results.cc',
   'check_steps.cc',
   'document.cc',
   'parse_explore.cc',
   'parse_header.cc',
   'parse_steps.cc',
+  'records.cc',
+  'saved_values.cc',
   'schema.cc',
   'settings.cc',
   'values.cc',

@@ -88,7 +88,8 @@ class BlockParser {
   void add_step(Node node, const Scope& scope) {
     fill_in(node, scope);
     for (const std::string& name : scope.only) bytes_ += sizeof(std::string) + name.size();
-    if (std::optional<Step> step = parse_step(node, scenario_, mistakes_)) {
+    if (std::optional<Step> step = parse_step(node, scenario_, mistakes_, saved_)) {
+      for (const Node::Entry& entry : step->saves.entries) saved_.insert(entry.key);
       step->only = scope.only;
       parse_teaching_keys(node, scenario_, *step, mistakes_);
       if (step->verb->name == "relay")
@@ -132,6 +133,7 @@ class BlockParser {
   Scenario& scenario_;
   Mistakes& mistakes_;
   std::size_t bytes_ = 0;
+  std::set<std::string> saved_;
 };
 
 }  // namespace

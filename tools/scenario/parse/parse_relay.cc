@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "tools/scenario/parse/parser_parts.h"
+#include "tools/scenario/parse/saved_values.h"
 #include "tools/scenario/parse/values.h"
 #include "tools/scenario/parse/words.h"
 #include "tools/scenario/properties/property.h"
@@ -20,7 +21,9 @@ Step relay_part(Step part, std::string_view verb, const Node& arguments) {
     const ArgumentSpec* spec = part.verb->find_argument(entry.key);
     if (spec == nullptr || (entry.key == "version" && verb != "txn_offset_commit")) continue;
     part.written.entries.push_back(entry);
-    if (Result<ArgumentValue> value = parse_argument(*spec, entry.value))
+    if (refers_to(entry.value, part.uses))
+      part.arguments.set(entry.key, entry.value);
+    else if (Result<ArgumentValue> value = parse_argument(*spec, entry.value))
       part.arguments.set(entry.key, std::move(*value));
   }
   part.source = to_string(part.written);
@@ -117,6 +120,7 @@ std::vector<Step> expand_relay(const Step& relay) {
   plain.actor = relay.actor;
   plain.only = relay.only;
   plain.retry = relay.retry;
+  plain.uses = relay.uses;
   return {relay_part(plain, "consume", arguments), relay_part(plain, "transform", arguments),
           relay_part(plain, "txn_offset_commit", arguments),
           relay_part(relay, "end_txn", arguments)};

@@ -3,9 +3,13 @@
 
 #include "protocol/error_code.h"
 #include "tools/scenario/parse/parser_parts.h"
+#include "tools/scenario/parse/saved_values.h"
 #include "tools/scenario/parse/values.h"
 #include "tools/scenario/parse/words.h"
 #include "tools/scenario/parser.h"
+#include "tools/scenario/request/expected_fields.h"
+#include "tools/scenario/request/request_fields.h"
+#include "tools/scenario/run/matching.h"
 
 namespace fencepost::scenario {
 
@@ -30,12 +34,21 @@ bool takes_argument(const std::string& step_key, const std::string& name) {
   return verb != nullptr && verb->find_argument(name) != nullptr;
 }
 
+// What decides the course of a run, or its length, has to be known before it.
+bool takes_saved_value(const VerbSpec& verb, const ArgumentSpec& spec) {
+  return spec.type != ArgumentType::duration && spec.name != "api" && spec.name != "as" &&
+         spec.name != "point" && verb.name != "await" && verb.name != "release";
+}
+
 class StepParser {
  public:
   StepParser(const Node& node, const Scenario& scenario, Mistakes& mistakes)
       : node_(node), scenario_(scenario), mistakes_(mistakes) {}
 
-  std::optional<Step> parse() {
+  std::optional<Step> parse(const std::set<std::string>& saved) {
+    if (!saved.empty())
+      for (const std::string& name : references_in(node_))
+        if (saved.contains(name)) step_.uses.insert(name);
     step_.place = node_.place;
     const Node::Entry* entry = find_verb_entry();
     if (entry == nullptr) return std::nullopt;
@@ -43,6 +56,7 @@ class StepParser {
     parse_verb(*entry);
     if (step_.verb == nullptr) return std::nullopt;
     parse_arguments(entry->value);
+    if (step_.verb->is_request()) parse_request();
     for (const Node::Entry& option : node_.entries)
       if (&option != entry) parse_option(option);
     check_hold();
@@ -133,6 +147,21 @@ class StepParser {
     }
   }
 
+  void parse_request() {
+    const std::optional<std::string> name = step_.arguments.text("api");
+    if (!name) return;
+    std::vector<std::string> names;
+    for (const protocol::Api& api : protocol::apis()) {
+      names.emplace_back(api.name);
+      if (is_same_field(api.name, *name)) step_.verb = request_verb(api.key);
+    }
+    if (step_.verb->api)
+      step_.request = outline_request(step_, mistakes_);
+    else
+      mistakes_.add(step_.place,
+                    "`fencepost api` lists no API " + in_quotes(*name) + suggestion(*name, names));
+  }
+
   // Nothing behind the colon is null, which some arguments take.
   static bool is_value(const Node& node, const ArgumentSpec* bare) {
     return !node.is_null() || (bare != nullptr && bare->type == ArgumentType::nullable_text);
@@ -156,6 +185,8 @@ class StepParser {
 
   void set_argument(const ArgumentSpec& spec, const Node& node) {
     constexpr Duration longest = std::chrono::hours(24 * 24);  // requests have 32 bits for it
+    if (takes_saved_value(*step_.verb, spec) && refers_to(node, step_.uses))
+      return step_.arguments.set(std::string(spec.name), node);
     Result<ArgumentValue> value = parse_argument(spec, node);
     const Duration* duration = value ? std::get_if<Duration>(&*value) : nullptr;
     if (duration != nullptr && *duration > longest && step_.verb->kind != VerbKind::world)
@@ -171,6 +202,9 @@ class StepParser {
       if (step_.expect) mistakes_.add(option.place, "a step has 'expect' or 'require', not both");
       step_.expect = parse_expectation(option.value);
       step_.expect->is_required = option.key == "require";
+    } else if (option.key == "save") {
+      check_saves(option.value, mistakes_);
+      step_.saves = option.value;
     } else if (option.key == "as") {
       step_.as = mistakes_.text_of(option.value, "as");
     } else if (option.key == "hold") {
@@ -231,7 +265,7 @@ class StepParser {
     if (node.is_map()) {
       outcome.values = node;
       const Node* error = node.find("error");
-      if (error != nullptr) outcome.errors = parse_error_names(*error);
+      outcome.errors = error != nullptr ? parse_error_names(*error) : expected_error_codes(node);
       if (node.find("broken") != nullptr)
         mistakes_.add(node.place, "'broken' belongs to the scenario's own 'expect'");
     } else {
@@ -270,8 +304,9 @@ void check_variant_name(Place place, const std::string& name, const Scenario& sc
   mistakes.add(place, "no variant " + in_quotes(name) + suggestion(name, names));
 }
 
-std::optional<Step> parse_step(const Node& node, const Scenario& scenario, Mistakes& mistakes) {
-  return StepParser(node, scenario, mistakes).parse();
+std::optional<Step> parse_step(const Node& node, const Scenario& scenario, Mistakes& mistakes,
+                               const std::set<std::string>& saved) {
+  return StepParser(node, scenario, mistakes).parse(saved);
 }
 
 }  // namespace fencepost::scenario

@@ -40,8 +40,14 @@ std::vector<std::string> variant_keys();
 
 void parse_header(const Node& root, Scenario& scenario, Mistakes& mistakes);
 void parse_steps(const Node& list, Scenario& scenario, Mistakes& mistakes);
-// A step's verb, arguments, expectation and faults; nothing when it has no known verb.
-std::optional<Step> parse_step(const Node& node, const Scenario& scenario, Mistakes& mistakes);
+// A step's verb, arguments, expectation and faults; nothing when it has no known verb. `saved` has
+// the names that earlier steps save.
+std::optional<Step> parse_step(const Node& node, const Scenario& scenario, Mistakes& mistakes,
+                               const std::set<std::string>& saved = {});
+// What `step` expects and saves, against the results of `answering`, which it is or awaits.
+void check_results(const Step& step, const Step& answering, Mistakes& mistakes);
+// Every $name has to be saved by an earlier step, in each variant that uses it.
+void check_saved_names(const Scenario& scenario, Mistakes& mistakes);
 // Reports a name that no variant has.
 void check_variant_name(Place place, const std::string& name, const Scenario& scenario,
                         Mistakes& mistakes);
@@ -52,6 +58,8 @@ void parse_teaching_keys(const Node& node, const Scenario& scenario, Step& step,
 std::vector<Step> expand_relay(const Step& relay);
 // The header key `relay`, or what the steps imply in its place.
 void parse_relays(const Node& root, Scenario& scenario, Mistakes& mistakes);
+// For the checks of cluster steps, which search all steps for a name: one step for each name.
+Scenario with_distinct_names(const Scenario& scenario);
 // Topics and partitions that exist, names that were started or held, actors that can do what they
 // are told to.
 void check_steps(const Scenario& scenario, Mistakes& mistakes);

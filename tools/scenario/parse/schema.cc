@@ -33,9 +33,10 @@ Json duration_schema() {
 
 Json argument_schema(const ArgumentSpec& spec) {
   const Json text = {{"type", Json::array({"string", "number", "boolean"})}};
-  const Json partition = {{"type", "string"}, {"pattern", R"(^.+-([0-9]|\$[A-Za-z]+)+$)"}};
-  // In a `repeat`, a counter such as $i can stand for a number.
+  const Json partition = {{"type", "string"}, {"pattern", R"(^.+-([0-9]|\$[A-Za-z_]+)+$)"}};
+  // A counter such as $i, or a saved value, can stand for a number.
   const Json number = {{"type", Json::array({"integer", "string"})}, {"pattern", R"(\$[A-Za-z])"}};
+
   if (spec.name == "acks") return {{"anyOf", Json::array({number, {{"enum", {"all"}}}})}};
   switch (spec.type) {
     case ArgumentType::text:
@@ -67,12 +68,16 @@ Json argument_schema(const ArgumentSpec& spec) {
               {"additionalProperties", number}};
     case ArgumentType::brokers:
       return one_or_list({{"type", "integer"}});
+    case ArgumentType::headers:
+      return {{"type", Json::array({"object", "array"})}};
+    case ArgumentType::fields:
     case ArgumentType::settings:
       return {{"type", "object"}};
     case ArgumentType::parties:
       return one_or_list({{"type", "string"}});
     case ArgumentType::records:
-      return {{"type", "array"}, {"items", text}};
+      return {{"type", "array"},
+              {"items", {{"type", Json::array({"string", "number", "boolean", "object"})}}}};
   }
   return {};
 }

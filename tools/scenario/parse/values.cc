@@ -41,11 +41,6 @@ Result<ArgumentValue> parse_whole_number(const ArgumentSpec& spec, const Node& n
                           ", not '" + to_string(node) + "'");
 }
 
-// A single value stands for a list of one.
-std::vector<Node> as_list(const Node& node) {
-  return node.is_list() ? node.items : std::vector<Node>{node};
-}
-
 Result<ArgumentValue> parse_partitions(const ArgumentSpec& spec, const Node& node) {
   if (spec.type == ArgumentType::partition && !node.is_scalar()) return wanted(spec, node);
   std::vector<TopicPartition> partitions;
@@ -85,8 +80,9 @@ Result<ArgumentValue> parse_records(const ArgumentSpec& spec, const Node& node) 
   if (!node.is_list() || node.items.empty()) return wanted(spec, node);
   std::vector<KeyValue> records;
   for (const Node& item : node.items) {
-    if (!item.is_scalar()) return wanted(spec, node);
-    records.push_back(parse_record(item.text));
+    Result<KeyValue> record = parse_record_node(item);
+    if (!record) return record.error();
+    records.push_back(std::move(*record));
   }
   return ArgumentValue(records);
 }
@@ -110,10 +106,8 @@ Result<ArgumentValue> parse_setting_changes(const ArgumentSpec& spec, const Node
 
 }  // namespace
 
-KeyValue parse_record(std::string_view text) {
-  const std::size_t sign = text.find('=');
-  if (sign == std::string_view::npos) return {std::string(text), std::nullopt};
-  return {std::string(text.substr(0, sign)), std::string(text.substr(sign + 1))};
+std::span<const Node> as_list(const Node& node) {
+  return node.is_list() ? std::span(node.items) : std::span(&node, 1);
 }
 
 Result<ArgumentValue> parse_argument(const ArgumentSpec& spec, const Node& node) {
@@ -161,6 +155,12 @@ Result<ArgumentValue> parse_argument(const ArgumentSpec& spec, const Node& node)
       return parse_setting_changes(spec, node);
     case ArgumentType::records:
       return parse_records(spec, node);
+    case ArgumentType::headers:
+      if (const auto headers = parse_headers(node); !headers) return headers.error();
+      return ArgumentValue(node);
+    case ArgumentType::fields:
+      if (!node.is_map()) return wanted(spec, node);
+      return ArgumentValue(node);
   }
   return wanted(spec, node);
 }

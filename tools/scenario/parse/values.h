@@ -8,6 +8,7 @@
 
 #include "protocol/base/result.h"
 #include "tools/cli/scalars.h"
+#include "tools/scenario/parse/records.h"
 #include "tools/scenario/scenario.h"
 
 namespace fencepost::scenario {
@@ -15,8 +16,8 @@ namespace fencepost::scenario {
 using tools::parse_duration;
 using tools::parse_partition;
 
-// "k1=s1"; "k1" alone is a tombstone.
-KeyValue parse_record(std::string_view text);
+// A single value stands for a list of one.
+std::span<const Node> as_list(const Node& node);
 
 // The value of an argument; errors have no place yet.
 Result<ArgumentValue> parse_argument(const ArgumentSpec& spec, const Node& node);

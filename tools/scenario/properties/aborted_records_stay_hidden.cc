@@ -21,8 +21,8 @@ class AbortedRecordsStayHidden : public PropertyOf<AbortedRecordsStayHidden> {
         note(batch, log.is_aborted_only);
       for (const KeyValue& record : read.records) {
         if (broken_ || !is_aborted_only(log, *partition, record)) continue;
-        broken_ = record.key.value_or("null") + "=" + record.value.value_or("null") + " in " +
-                  to_string(read.partition) + " was aborted, and read as committed";
+        broken_ = to_string(record) + " in " + to_string(read.partition) +
+                  " was aborted, and read as committed";
       }
     }
   }
@@ -39,7 +39,7 @@ class AbortedRecordsStayHidden : public PropertyOf<AbortedRecordsStayHidden> {
 
   static void note(const minibroker::BatchSummary& batch, Verdicts& verdicts) {
     for (const std::string& text : batch.records) {
-      const KeyValue record = shown_record(text);
+      const KeyValue record = parse_record(text);
       verdicts.try_emplace({record.key, record.value}, true).first->second &=
           batch.state == minibroker::BatchState::aborted;
     }
@@ -52,7 +52,7 @@ class AbortedRecordsStayHidden : public PropertyOf<AbortedRecordsStayHidden> {
     if (is_aborted && !known->second) return false;
     for (const minibroker::BatchSummary& batch : log.cursor.unread(partition)) {
       for (const std::string& text : batch.records) {
-        if (shown_record(text) != record) continue;
+        if (parse_record(text) != KeyValue{record.key, record.value}) continue;
         if (batch.state != minibroker::BatchState::aborted) return false;
         is_aborted = true;
       }

@@ -27,7 +27,7 @@ class CommittedOffsetsNeverLeadSnapshots : public PropertyOf<CommittedOffsetsNev
     Log& log = logs_.of(partition);
     for (const minibroker::BatchSummary& batch : log.cursor.read_stable(partition))
       if (is_committed_data(batch))
-        for (const std::string& text : batch.records) log.take(shown_record(text));
+        for (const std::string& text : batch.records) log.take(parse_record(text));
     if (!log.offsets.empty()) return *log.offsets.rbegin();
     if (partition.batches.empty() || log.has_records) return std::nullopt;
     return 0;

@@ -33,7 +33,7 @@ class NewestSnapshotSurvives : public PropertyOf<NewestSnapshotSurvives> {
     for (const minibroker::BatchSummary& batch : cursor.read_stable(partition)) {
       if (!is_committed_data(batch)) continue;
       for (const std::string& text : batch.records) {
-        const KeyValue record = shown_record(text);
+        const KeyValue record = parse_record(text);
         if (!record.key) continue;
         stale.erase(*record.key);
         const auto offset = snapshot_offset(record.value.value_or(""));

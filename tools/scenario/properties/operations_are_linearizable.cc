@@ -12,10 +12,6 @@ namespace fencepost::scenario {
 
 namespace {
 
-std::string text_of(const KeyValue& record) {
-  return record.key.value_or("null") + "=" + record.value.value_or("null");
-}
-
 class OperationsAreLinearizable : public PropertyOf<OperationsAreLinearizable> {
  public:
   void observe(const StepFacts& facts) override {
@@ -41,7 +37,7 @@ class OperationsAreLinearizable : public PropertyOf<OperationsAreLinearizable> {
       digest.add(read.first.topic);
       digest.add(read.first.partition);
       digest.add(read.second);
-      for (const KeyValue& record : records) digest.add(text_of(record));
+      for (const KeyValue& record : records) digest.add(to_string(record));
     }
   }
 
@@ -76,7 +72,7 @@ class OperationsAreLinearizable : public PropertyOf<OperationsAreLinearizable> {
     for (const WriteFact& write : acknowledged_[read.partition])
       for (const KeyValue& record : write.records) {
         if (broken_ || shown.contains(identity(record))) continue;
-        broken_ = write.actor + " was told that " + text_of(record) + " is at offset " +
+        broken_ = write.actor + " was told that " + to_string(record) + " is at offset " +
                   std::to_string(write.base_offset) + " of " + to_string(read.partition) +
                   ", and a read that came later does not show it";
       }
@@ -86,8 +82,8 @@ class OperationsAreLinearizable : public PropertyOf<OperationsAreLinearizable> {
     std::vector<KeyValue>& last = shown_[{read.partition, read.is_committed}];
     const auto end = std::ranges::mismatch(last, read.records).in1;
     if (end != last.end())
-      broken_ = "a read of " + to_string(read.partition) + " returned the record " + text_of(*end) +
-                ", but a later read does not return it at that offset";
+      broken_ = "a read of " + to_string(read.partition) + " returned the record " +
+                to_string(*end) + ", but a later read does not return it at that offset";
     last = read.records;
   }
 

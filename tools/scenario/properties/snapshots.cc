@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "protocol/base/text.h"
-#include "tools/scenario/parse/values.h"
 
 namespace fencepost::scenario {
 
@@ -15,12 +14,6 @@ std::optional<std::int64_t> snapshot_offset(const std::string& value) {
   const std::size_t sign = value.rfind('@');
   if (sign == std::string::npos) return std::nullopt;
   return parse_number<std::int64_t>(std::string_view(value).substr(sign + 1));
-}
-
-KeyValue shown_record(const std::string& text) {
-  KeyValue record = parse_record(text);
-  if (record.value == "null") record.value.reset();
-  return record;
 }
 
 namespace {
@@ -39,7 +32,7 @@ std::map<std::string, std::string> committed_state(const minibroker::PartitionSt
   for (const BatchSummary& batch : partition.batches) {
     if (!is_visible(batch, end)) continue;
     for (const std::string& text : batch.records) {
-      const KeyValue record = shown_record(text);
+      const KeyValue record = parse_record(text);
       if (!record.key) continue;
       if (record.value)
         state[*record.key] = *record.value;

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "minibroker/events.h"
+#include "tools/scenario/parse/records.h"
 #include "tools/scenario/scenario.h"
 
 namespace fencepost::scenario {
@@ -19,7 +20,5 @@ std::map<std::string, std::string> committed_state(const minibroker::PartitionSt
                                                    std::int64_t end);
 // Whether the scenario declares the topic as compacted: those hold snapshots.
 bool is_snapshot_topic(const Scenario& scenario, const std::string& topic);
-// "k1=s1" as the cluster shows records; a tombstone is "k1=null".
-KeyValue shown_record(const std::string& text);
 
 }  // namespace fencepost::scenario

@@ -7,7 +7,7 @@
 #include "protocol/records/record_batch.h"
 #include "tools/scenario/report/shown_apis.h"
 #include "tools/scenario/report/wire_text.h"
-#include "tools/scenario/verbs/operator_responses.h"
+#include "tools/scenario/request/response_fields.h"
 
 namespace fencepost::scenario {
 
@@ -240,12 +240,16 @@ std::string records_text(const SharedBytes& bytes) {
 
 ShownAnswer shown_answer(ApiKey key, int version, const SharedBytes& body,
                          const TopicNames& names) {
-  ShownAnswer shown = shown_operator_answer(key, version, body);
+  std::optional<ShownAnswer> shown;
   if (is_refused_version(key, body)) version = 0;
   with_shown_api(key, [&]<class Request>(std::type_identity<Request>) {
     shown = decoded_answer<typename Request::Response>(body, version, names);
   });
-  return shown;
+  if (shown) return *shown;
+  const auto fields = decode_fields(*find_api(key), version, body, Naming(""),
+                                    [](const Uuid&) { return std::string(); });
+  return fields.ok() ? ShownAnswer{to_string(fields->error), fields->error}
+                     : ShownAnswer{"(malformed)"};
 }
 
 }  // namespace fencepost::scenario

@@ -3,8 +3,6 @@
 
 #include <algorithm>
 
-#include "minibroker/base/internal_topics.h"
-
 namespace fencepost::scenario {
 
 namespace {
@@ -25,23 +23,6 @@ const VerbAction* find_action(std::string_view verb) {
 }
 
 }  // namespace
-
-std::string Naming::real(const std::string& name) const {
-  const bool is_internal =
-      name == minibroker::consumer_offsets_topic || name == minibroker::transaction_state_topic;
-  return is_internal ? name : prefix_ + name;
-}
-
-TopicPartition Naming::real(const TopicPartition& partition) const {
-  return {real(partition.topic), partition.partition};
-}
-
-std::string Naming::shown(std::string text) const {
-  if (prefix_.empty()) return text;
-  for (std::size_t at = text.find(prefix_); at != std::string::npos; at = text.find(prefix_, at))
-    text.erase(at, prefix_.size());
-  return text;
-}
 
 Actor::Actor(std::string actor_name, World& world, TopicNames& names)
     : name(std::move(actor_name)),
@@ -100,11 +81,15 @@ bool Actor::uses_consumer_protocol(const std::string& group_name) const {
          (member == members.end() || member->second->member_id().empty());
 }
 
-protocol::ApiKey api_of_step(const Step& step, const Actor& actor) {
+void arm_step_faults(const Step& step, Actor& actor) {
+  if (!step.hold && !step.lose_reply) return;
   const bool is_consumer_heartbeat =
-      step.verb->api == ApiKey::heartbeat &&
+      step.verb->name == "heartbeat" &&
       actor.uses_consumer_protocol(step.arguments.text("group").value_or(actor.group));
-  return is_consumer_heartbeat ? ApiKey::consumer_group_heartbeat : step.verb->api.value();
+  const ApiKey key =
+      is_consumer_heartbeat ? ApiKey::consumer_group_heartbeat : step.verb->api.value();
+  if (step.hold) actor.transport.hold_next(key, *step.hold);
+  if (step.lose_reply) actor.transport.lose_next_answer(key);
 }
 
 asio::awaitable<bool> StepRetries::pause(StepRun& run) {

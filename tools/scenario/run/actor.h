@@ -18,26 +18,13 @@
 #include "client/routing/cluster_client.h"
 #include "tools/scenario/properties/property.h"
 #include "tools/scenario/run/answer.h"
+#include "tools/scenario/run/naming.h"
 #include "tools/scenario/run/observed_transport.h"
 #include "tools/simulation/world.h"
 
 namespace fencepost::scenario {
 
 struct ActorProcess;
-
-// Topics, groups and transactional ids as the cluster knows them: on a real one each run has names
-// of its own, so that it can be repeated. The coordinators' two topics keep theirs, to be read.
-class Naming {
- public:
-  explicit Naming(std::string prefix) : prefix_(std::move(prefix)) {}
-  std::string real(const std::string& name) const;
-  TopicPartition real(const TopicPartition& partition) const;
-  // The text with the names as the file has them.
-  std::string shown(std::string text) const;
-
- private:
-  std::string prefix_;
-};
 
 using client::ConsumerMember;
 
@@ -116,8 +103,8 @@ class StepRetries {
   Duration backoff_{};
 };
 
-// The request that `hold` and `lose_reply` apply to. The verb must have an API.
-protocol::ApiKey api_of_step(const Step& step, const Actor& actor);
+// Applies the step's `hold` or `lose_reply` to the actor's next request of the step's API.
+void arm_step_faults(const Step& step, Actor& actor);
 
 // Does what the step's verb says and leaves the answer in the run.
 asio::awaitable<void> perform(StepRun& run);
@@ -134,6 +121,8 @@ std::span<const VerbAction> admin_actions();
 std::span<const VerbAction> processor_actions();
 std::span<const VerbAction> operator_actions();
 void kill_processor(Actor& actor);
+// The verb `request`.
+asio::awaitable<void> send_any_request(StepRun& run);
 // `join` with protocol consumer.
 asio::awaitable<void> join_consumer_group(StepRun& run);
 // `heartbeat` of a member of the consumer group protocol.

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "protocol/base/utf8.h"
+#include "tools/scenario/run/matching.h"
 
 namespace fencepost::scenario {
 
@@ -36,44 +36,6 @@ std::string outcome_of(ErrorKind kind) {
   return {};
 }
 
-// A result shows a binary key or value in hexadecimal. An expectation may have the bytes instead.
-bool is_shown_as(const std::string& expected, const std::string& shown) {
-  const auto hex = [](std::string_view text) { return readable(as_bytes(text)); };
-  if (expected == shown || hex(expected) == shown) return true;
-  const std::size_t sign = expected.find('=');
-  return sign != std::string::npos &&
-         hex(expected.substr(0, sign)) + "=" + hex(expected.substr(sign + 1)) == shown;
-}
-
-bool matches(const Node& expected, const Node& actual) {
-  if (expected.is_map()) {
-    if (!actual.is_map() || actual.entries.size() != expected.entries.size()) return false;
-    std::map<std::string_view, const Node*> values;
-    for (const Node::Entry& entry : actual.entries) values.emplace(entry.key, &entry.value);
-    return std::ranges::all_of(expected.entries, [&](const Node::Entry& entry) {
-      auto at = values.find(entry.key);
-      if (at == values.end()) at = values.find(readable(as_bytes(entry.key)));
-      return at != values.end() && matches(entry.value, *at->second);
-    });
-  }
-  if (expected.is_list())
-    return actual.is_list() && std::equal(expected.items.begin(), expected.items.end(),
-                                          actual.items.begin(), actual.items.end(), matches);
-  return is_shown_as(to_string(expected), to_string(actual));
-}
-
-// The values that the expectation names, as they came.
-Node named_values(const Node& expected, const Answer& answer) {
-  Node shown;
-  shown.kind = NodeKind::map;
-  for (const Node::Entry& entry : expected.entries) {
-    const Node* value = answer.values.find(entry.key);
-    if (entry.key != "error")
-      shown.entries.push_back({entry.key, {}, value == nullptr ? text_node("nothing") : *value});
-  }
-  return shown;
-}
-
 std::string joined_names(const std::vector<std::string>& names) {
   std::string text;
   for (const std::string& name : names) text += (text.empty() ? "" : " or ") + name;
@@ -87,11 +49,22 @@ void Answer::set(std::string name, Node value) {
   values.entries.push_back({std::move(name), {}, std::move(value)});
 }
 
+Node Answer::all_values() const {
+  Node all = values;
+  all.kind = NodeKind::map;
+  all.entries.insert(all.entries.end(), unprinted.entries.begin(), unprinted.entries.end());
+  return all;
+}
+
 Node text_node(std::string text) {
   Node node;
   node.kind = NodeKind::scalar;
   node.text = std::move(text);
   return node;
+}
+
+Node nullable_node(const std::optional<std::string>& text) {
+  return text ? text_node(*text) : Node{};
 }
 
 Node number_node(std::int64_t number) {
@@ -137,9 +110,10 @@ std::optional<Mismatch> compare(const Outcome* expected, const Answer& answer) {
       std::remove_if(wanted.entries.begin(), wanted.entries.end(),
                      [](const Node::Entry& entry) { return entry.key == "error"; }),
       wanted.entries.end());
-  const Node actual = named_values(expected->values, answer);
-  if (matches(wanted, actual)) return std::nullopt;
-  return Mismatch{to_string(wanted), to_string(actual)};
+  const Node actual = answer.all_values();
+  const Matching matching = answer.is_response ? Matching::in_part : Matching::whole;
+  if (has_values(wanted, actual, matching)) return std::nullopt;
+  return Mismatch{to_string(wanted), to_string(named_values(wanted, actual, matching))};
 }
 
 std::string to_string(const Answer& answer) {

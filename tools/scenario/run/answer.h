@@ -16,11 +16,16 @@ struct Answer {
   std::string outcome = "NONE";
   std::string detail;  // why, where the outcome is the client's own
   Node values;         // a map
+  // More values, which are not printed because they differ from cluster to cluster.
+  Node unprinted = {};
+  bool is_response = false;  // `values` are the fields of a response, and match in part
 
   void set(std::string name, Node value);
+  Node all_values() const;
 };
 
 Node text_node(std::string text);
+Node nullable_node(const std::optional<std::string>& text);
 Node number_node(std::int64_t number);
 Node list_node(const std::vector<std::string>& items);
 Node map_node(const std::vector<std::pair<std::string, std::string>>& entries);

@@ -4,6 +4,7 @@
 #include <asio/co_spawn.hpp>
 #include <asio/detached.hpp>
 
+#include "minibroker/config/adjusted_settings.h"
 #include "minibroker/era.h"
 #include "tools/scenario/parse/settings.h"
 
@@ -40,6 +41,11 @@ minibroker::ClusterSettings cluster_settings(const Scenario& scenario, const Var
   settings.topics = scenario.topics;
   for (const auto* map : {&scenario.settings, &variant.settings})
     for (const auto& [name, value] : *map) CHECK(apply_setting(settings, name, value).ok());
+  // Only the defaults follow the number of brokers.
+  settings.lowers_internal_replication = false;
+  for (const minibroker::ReplicationKey& key : minibroker::internal_replication_keys)
+    if (!settings.broker_config.contains(key.name))
+      settings.*key.value = std::min(settings.*key.value, settings.broker_count);
   return settings;
 }
 
@@ -100,8 +106,7 @@ std::shared_ptr<StepRun> Stage::start(const Step& step, std::vector<std::string>
   run->scenario = &scenario_;
   run->fence = variant_.fence;
   run->expected_errors = std::move(expected_errors);
-  if (step.hold) run->actor->transport.hold_next(api_of_step(step, *run->actor), *step.hold);
-  if (step.lose_reply) run->actor->transport.lose_next_answer(api_of_step(step, *run->actor));
+  if (!step.verb->is_request()) arm_step_faults(step, *run->actor);
   runs_.push_back(run);
   asio::co_spawn(world_->io(), perform(*run), asio::detached);
   return run;

@@ -82,6 +82,7 @@ constexpr std::array produce_arguments{
     ArgumentSpec{
         "records", records,
         "several records in one batch, instead of key and value; a key without = is a tombstone"},
+    ArgumentSpec{"headers", headers, "added to every record of the batch"},
     ArgumentSpec{"add_partitions", boolean,
                  "false: do not send AddPartitionsToTxn first where the version needs it"}
         .by_default("true"),
@@ -275,14 +276,15 @@ constexpr std::array producer_returns{
 constexpr std::array produce_returns{
     ReturnSpec{"offset", Shape::number, "the number of the batch's first record"}};
 constexpr std::array coordinator_returns{ReturnSpec{"node", Shape::number, "the broker's id"}};
+constexpr ReturnSpec own_member_id{"member_id", Shape::text, "the member id; it is not printed"};
 constexpr std::array join_group_returns{
     ReturnSpec{"generation", Shape::number, "the group's generation"},
-    ReturnSpec{"leader", Shape::boolean, "whether this member is the leader"}};
+    ReturnSpec{"leader", Shape::boolean, "whether this member is the leader"}, own_member_id};
 constexpr std::array assignment_returns{
     ReturnSpec{"partitions", Shape::list, "the assigned partitions"}};
-constexpr std::array join_returns{
-    ReturnSpec{"partitions", Shape::list, "the assigned partitions"},
-    ReturnSpec{"generation", Shape::number, "the group's generation"}};
+constexpr std::array join_returns{ReturnSpec{"partitions", Shape::list, "the assigned partitions"},
+                                  ReturnSpec{"generation", Shape::number, "the group's generation"},
+                                  own_member_id};
 constexpr std::array offset_fetch_returns{
     ReturnSpec{"offsets", Shape::map, "the committed offsets, such as {in-0: 10}; -1 means none"}};
 constexpr std::array describe_groups_returns{

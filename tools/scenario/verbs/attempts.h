@@ -12,6 +12,17 @@
 
 namespace fencepost::scenario {
 
+// Connects to that broker, after a Metadata request if the client does not know it yet.
+inline client::Task<std::shared_ptr<client::Connection>> named_broker(
+    client::ClusterClient& cluster, std::int32_t id, client::CallOptions options) {
+  if (!cluster.brokers().contains(id)) {
+    std::vector<std::string> no_topics;
+    const auto metadata = co_await cluster.refresh_metadata(std::move(no_topics));
+    if (!metadata) co_return metadata.error();
+  }
+  co_return co_await cluster.broker(id, options);
+}
+
 // A plain function that starts a named coroutine with these options.
 template <class Response>
 using Call = std::function<client::Task<Response>(client::CallOptions)>;

@@ -168,6 +168,8 @@ void check_aims(const Scenario& scenario, int brokers, const Step& step, Mistake
   for (const Step& it : scenario.steps) {
     if (it.verb->kind == VerbKind::world) continue;
     actors.insert(it.actor);
+    topics.insert(it.request.topics.begin(), it.request.topics.end());
+    ids.insert(it.request.transactional_ids.begin(), it.request.transactional_ids.end());
     if (it.verb->name == "create_topics") topics.insert(it.arguments.text("name").value_or(""));
     if (const auto id = it.arguments.text("transactional_id")) ids.insert(*id);
   }

@@ -20,7 +20,7 @@ ConsumerMember& consumer_of(StepRun& run) {
   member.topics.clear();
   for (const std::string& topic : arguments.texts("topics"))
     member.topics.push_back(run.naming->real(topic));
-  member.member_id = run.naming->real(run.actor->name);
+  member.member_id = run.actor->name;
   member.instance_id = arguments.text("group_instance_id");
   member.rebalance_timeout =
       arguments.duration("rebalance_timeout").value_or(std::chrono::seconds(60));
@@ -69,8 +69,9 @@ asio::awaitable<void> join_consumer_group(StepRun& run) {
   while (true) {
     co_await send_consumer_heartbeat(run, member);
     const std::string outcome = run.answer.outcome;
-    if (outcome == "UNKNOWN_MEMBER_ID" || outcome == "FENCED_MEMBER_EPOCH") {
-      member.reset();
+    const bool is_removed = outcome == "UNKNOWN_MEMBER_ID" || outcome == "FENCED_MEMBER_EPOCH";
+    if (is_removed) member.reset();
+    if (is_removed || outcome == "UNKNOWN_OUTCOME") {
       const bool retries_again = co_await retries.pause(run);
       if (retries_again) continue;
     }
@@ -90,6 +91,7 @@ asio::awaitable<void> join_consumer_group(StepRun& run) {
     assigned.push_back(run.naming->shown(to_string(it)));
   run.answer.set("partitions", list_node(assigned));
   run.answer.set("generation", number_node(member.epoch));
+  run.answer.unprinted = map_node({{"member_id", member.member_id}});
 }
 
 }  // namespace fencepost::scenario

@@ -94,6 +94,7 @@ asio::awaitable<void> join_group(StepRun& run) {
   const auto response = co_await attempt<JoinGroupResponse>(run, call);
   if (run.answer.outcome != "NONE") co_return;
   run.answer.set("generation", number_node(response->generation_id));
+  run.answer.unprinted = map_node({{"member_id", member.member_id()}});
   run.answer.set("leader", text_node(member.is_leader() ? "true" : "false"));
 }
 
@@ -107,17 +108,24 @@ asio::awaitable<void> sync_group(StepRun& run) {
     run.answer.set("partitions", list_node(shown_assignment(run, member)));
 }
 
-// A round that is overtaken by another one begins again.
+// As in a client, a round begins again if another one overtakes it or its response is lost. A
+// member that the group has removed begins again without its id.
 asio::awaitable<void> join_classic_group(StepRun& run) {
   StepRetries retries;
   for (bool is_joining = true; is_joining;) {
     co_await join_group(run);
-    if (run.answer.outcome != "NONE") co_return;
-    const Node generation = *run.answer.values.find("generation");
-    co_await sync_group(run);
-    if (run.answer.outcome == "NONE") run.answer.set("generation", generation);
-    if (run.answer.outcome != "REBALANCE_IN_PROGRESS") co_return;
+    const Answer joined = run.answer;
+    if (joined.outcome == "NONE") co_await sync_group(run);
+    const std::string outcome = run.answer.outcome;
+    if (outcome == "NONE") {
+      run.answer.set("generation", *joined.values.find("generation"));
+      run.answer.unprinted = joined.unprinted;
+    }
+    const bool is_removed = outcome == "UNKNOWN_MEMBER_ID" || outcome == "ILLEGAL_GENERATION";
+    if (!is_removed && outcome != "REBALANCE_IN_PROGRESS" && outcome != "UNKNOWN_OUTCOME")
+      co_return;
     is_joining = co_await retries.pause(run);
+    if (is_joining && is_removed) member_of(run).forget();
   }
 }
 

@@ -8,5 +8,4 @@ scenario_sources += files(
   'reader_mistakes.cc',
   'processor_verbs.cc',
   'operator_verbs.cc',
-  'operator_responses.cc',
 )

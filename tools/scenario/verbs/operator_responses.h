@@ -11,7 +11,6 @@
 #include "protocol/messages/list_partition_reassignments.h"
 #include "protocol/messages/list_transactions.h"
 #include "protocol/messages/update_features.h"
-#include "tools/scenario/report/wire_text.h"
 
 namespace fencepost::scenario {
 
@@ -40,8 +39,5 @@ struct OperatorError {
     for (const Part& part : parts) find_in(part);
   }
 };
-
-// For the output of a run. Empty for any other API.
-ShownAnswer shown_operator_answer(protocol::ApiKey key, int version, const SharedBytes& body);
 
 }  // namespace fencepost::scenario

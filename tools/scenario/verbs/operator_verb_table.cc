@@ -58,6 +58,15 @@ constexpr std::array alter_reassignments{
     ArgumentSpec{"replicas", brokers, "the new replicas"}.by_default("cancels the reassignment"),
     timeout, version};
 constexpr std::array list_reassignments{the_partition, timeout, version};
+constexpr std::array any_request{
+    ArgumentSpec{"api", text, "Kafka's name of the API, such as OffsetForLeaderEpoch", true},
+    ArgumentSpec{"fields", fields, "the request's fields, which `fencepost api NAME` lists"}
+        .by_default("the default of each field"),
+    ArgumentSpec{"broker", int32, "the broker to send it to"}.by_default(
+        "the leader or coordinator"),
+    ArgumentSpec{"version", int16, "the exact API version"}.by_default(
+        "the newest that has these fields"),
+    timeout};
 
 constexpr std::array listed_transactions{
     ReturnSpec{"transactions", Shape::map, "the state of each transactional id"}};
@@ -127,6 +136,13 @@ constexpr std::array verbs{
     VerbSpec{"list_partition_reassignments", VerbKind::wire, ApiKey::list_partition_reassignments,
              "shows a reassignment in progress", "partition", list_reassignments,
              listed_reassignment},
+    VerbSpec{"request",
+             VerbKind::wire,
+             {},
+             "sends [any request](REQUESTS.md); its results are the fields of the response",
+             "api",
+             any_request,
+             {}},
 };
 
 }  // namespace of_operator

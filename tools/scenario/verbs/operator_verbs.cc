@@ -126,10 +126,12 @@ Task<typename Request::Response> call_for_config(StepRun& run, Request request,
   resource.resource_type = run.arguments().has("topic") ? topic_resource : broker_resource;
   if (run.arguments().has("topic")) resource.resource_name = real_name(run, "topic");
   const auto broker = run.arguments().integer("broker");
-  if (!broker) return run.actor->client.call_any(std::move(request), options);
+  if (!broker) co_return co_await run.actor->client.call_any(std::move(request), options);
   resource.resource_name = std::to_string(*broker);
-  return run.actor->client.call_broker(static_cast<std::int32_t>(*broker), std::move(request),
-                                       options);
+  const auto connection =
+      co_await named_broker(run.actor->client, static_cast<std::int32_t>(*broker), options);
+  if (!connection) co_return connection.error();
+  co_return co_await connection.value()->call(std::move(request), options);
 }
 
 Task<AdminResult> send_alter_configs(StepRun& run, CallOptions options) {
@@ -157,7 +159,7 @@ Task<AdminResult> send_describe_configs(StepRun& run, CallOptions options) {
   AdminResult result = *admin_result(response);
   for (const auto& resource : response->results)
     for (const auto& config : resource.configs)
-      result.answer.set("value", text_node(config.value.value_or("null")));
+      result.answer.set("value", nullable_node(config.value));
   co_return result;
 }
 
@@ -234,6 +236,7 @@ std::span<const VerbAction> operator_actions() {
       VerbAction{"alter_configs", retried<send_alter_configs>},
       VerbAction{"list_partition_reassignments", retried<send_list_reassignments>},
       VerbAction{"list_transactions", retried<send_list_transactions>},
+      VerbAction{"request", send_any_request},
       VerbAction{"update_features", retried<send_update_features>},
   };
   return actions;

@@ -3,6 +3,7 @@
 #include <array>
 
 #include "fencing/generation_fence.h"
+#include "tools/scenario/parse/records.h"
 #include "tools/scenario/verbs/attempts.h"
 
 namespace fencepost::scenario {
@@ -114,13 +115,8 @@ bool must_add(const StepRun& run, const TransactionalSession& session, const cha
 }
 
 NewRecord record_of(const StepRun& run, const KeyValue& it) {
-  NewRecord record;
-  record.timestamp = no_timestamp;
-  if (const auto age = run.arguments().duration("age"))
-    record.timestamp = to_timestamp(run.world->clock().wall_time() - *age);
-  if (it.key) record.key = SharedBytes::copy_of(*it.key);
-  if (it.value) record.value = SharedBytes::copy_of(*it.value);
-  return record;
+  const auto age = run.arguments().duration("age");
+  return new_record(it, age ? to_timestamp(run.world->clock().wall_time() - *age) : no_timestamp);
 }
 
 std::vector<KeyValue> written_records(const StepRun& run) {
@@ -133,6 +129,11 @@ std::vector<KeyValue> written_records(const StepRun& run) {
   std::vector<KeyValue> records = run.arguments().records("records");
   if (records.empty())
     records.push_back({run.arguments().text("key"), run.arguments().text("value")});
+  if (run.arguments().has("headers")) {
+    const std::vector<Header> headers = parse_headers(run.arguments().tree("headers")).value();
+    for (KeyValue& it : records)
+      it.headers.insert(it.headers.end(), headers.begin(), headers.end());
+  }
   return records;
 }
 

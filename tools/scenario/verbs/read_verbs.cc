@@ -5,6 +5,7 @@
 #include "fencing/recover_snapshots.h"
 #include "protocol/base/utf8.h"
 #include "protocol/messages/fetch.h"
+#include "tools/scenario/parse/records.h"
 #include "tools/scenario/report/wire_text.h"
 #include "tools/scenario/verbs/attempts.h"
 #include "tools/scenario/verbs/reader_mistakes.h"
@@ -95,16 +96,16 @@ client::Task<protocol::FetchResponse> send_fetch(client::ClusterClient& cluster,
   co_return co_await (*leader)->call(std::move(request), options);
 }
 
-// "k1=s1" of all data records, whatever became of their transaction.
-std::vector<std::string> record_list(const SharedBytes& bytes) {
-  std::vector<std::string> list;
+// All data records, whatever became of their transaction.
+Node record_list(const SharedBytes& bytes) {
+  Node list = list_node({});
   const auto batches = protocol::open_batches(bytes);
   if (!batches) return list;
   for (const protocol::RecordBatchView& batch : *batches) {
     const auto records = batch.records();
     if (batch.header().is_control_batch() || !records) continue;
     for (const protocol::Record& record : *records)
-      list.push_back(readable_or_null(record.key) + "=" + readable_or_null(record.value));
+      list.items.push_back(record_node(readable_record(record)));
   }
   return list;
 }
@@ -139,33 +140,25 @@ asio::awaitable<void> fetch(StepRun& run) {
   const auto it = co_await fetch_once(run, call);
   if (!it) co_return;
   const std::size_t aborted = it->aborted_transactions ? it->aborted_transactions->size() : 0;
-  run.answer.set("records",
-                 list_node(record_list(it->records.value_or(protocol::Records{}).bytes)));
+  run.answer.set("records", record_list(it->records.value_or(protocol::Records{}).bytes));
   run.answer.set("aborted", number_node(static_cast<std::int64_t>(aborted)));
   run.answer.set("high_watermark", number_node(it->high_watermark));
   run.answer.set("last_stable_offset", number_node(it->last_stable_offset));
 }
 
-KeyValue key_value(const protocol::Record& record) {
-  KeyValue it;
-  if (record.key) it.key = readable(record.key->view());
-  if (record.value) it.value = readable(record.value->view());
-  return it;
-}
-
 // Records and the last value of each key.
 void set_records(Answer& answer, const std::vector<KeyValue>& records) {
-  std::vector<std::string> list;
+  Node list = list_node({});
   std::map<std::string, std::string> state;
   for (const KeyValue& it : records) {
-    const std::string key = it.key.value_or("null");
-    list.push_back(key + "=" + it.value.value_or("null"));
+    const std::string key = nullable_text_of(it.key);
+    list.items.push_back(record_node(it));
     if (it.value)
       state[key] = *it.value;
     else
       state.erase(key);
   }
-  answer.set("records", list_node(list));
+  answer.set("records", std::move(list));
   answer.set("state", map_node({state.begin(), state.end()}));
 }
 
@@ -188,7 +181,7 @@ asio::awaitable<bool> poll_to_end(StepRun& run, std::int64_t position, std::int6
       co_return false;
     }
     for (const protocol::Record& record : poll->records)
-      if (record.offset < end) fact.records.push_back(key_value(record));
+      if (record.offset < end) fact.records.push_back(readable_record(record));
     is_read = is_finished(*poll, end, mistake);
     const bool is_news = !poll->records.empty() || poll->position != position;
     polls_without_news = is_news ? 0 : polls_without_news + 1;
@@ -233,11 +226,6 @@ bool may_consume(const Actor& actor, const TopicPartition& partition) {
          std::ranges::count(member->second->assignment(), partition) != 0;
 }
 
-std::optional<std::string> exact_text(const std::optional<SharedBytes>& bytes) {
-  if (!bytes) return std::nullopt;
-  return std::string(bytes->view().begin(), bytes->view().end());
-}
-
 // Fetches into the actor's `consumed`, until the visible log ends or `max_records` are there.
 asio::awaitable<void> consume_from(StepRun& run, std::int64_t position, ReadFact& fact) {
   const IsolationLevel isolation = isolation_of(run, IsolationLevel::read_committed);
@@ -256,8 +244,8 @@ asio::awaitable<void> consume_from(StepRun& run, std::int64_t position, ReadFact
     }
     for (const protocol::Record& record : poll->records) {
       if (wanted-- == 0) break;
-      fact.records.push_back(key_value(record));
-      run.actor->consumed->records.push_back({exact_text(record.key), exact_text(record.value)});
+      fact.records.push_back(readable_record(record));
+      run.actor->consumed->records.push_back(exact_record(record));
       run.actor->consumed->next_offsets[fact.partition] = record.offset + 1;
     }
     const std::int64_t end =

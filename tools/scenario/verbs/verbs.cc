@@ -12,6 +12,8 @@ using enum ArgumentType;
 
 constexpr std::array options{
     StepOption{"expect", "the expected error name or result values; may be given per variant"},
+    StepOption{"save",
+               "names values of the result, such as {e: producer_epoch}; later steps write $e"},
     StepOption{"as", "runs in the background under this name; see await"},
     StepOption{"hold", "holds the request back under this name; see release"},
     StepOption{"lose_reply", "true: the request takes effect, but its response is lost"},
@@ -50,6 +52,16 @@ const ReturnSpec* VerbSpec::find_return(std::string_view value) const {
 
 const VerbSpec* find_actor_verb(std::string_view name) {
   return find_in(actor_verbs(), name);
+}
+
+const VerbSpec* request_verb(protocol::ApiKey key) {
+  static const std::vector<VerbSpec> verbs = [] {
+    std::vector<VerbSpec> all;
+    for (const protocol::Api& api : protocol::apis())
+      all.emplace_back(*find_actor_verb("request")).api = api.key;
+    return all;
+  }();
+  return &*std::ranges::find(verbs, std::optional(key), &VerbSpec::api);
 }
 
 const VerbSpec* find_world_verb(std::string_view name) {
@@ -91,6 +103,10 @@ std::string_view to_string(ArgumentType type) {
       return "a node or a list of them: broker-1, controller, clients, or an actor";
     case records:
       return "records such as [k1=s1, k2=s2]";
+    case headers:
+      return "headers such as {trace: a}, or [a=1, a=2]";
+    case fields:
+      return "a map of Kafka's fields";
   }
   return {};
 }

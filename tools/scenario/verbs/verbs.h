@@ -29,6 +29,8 @@ enum class ArgumentType {
   brokers,     // [2, 3]; stored as texts
   settings,    // {retention.ms: 1h}; stored as records
   choice_or_duration,
+  headers,  // {trace: a}; stored as a tree
+  fields,   // of a request; likewise
 };
 
 struct ArgumentSpec {
@@ -74,6 +76,8 @@ struct VerbSpec {
   std::span<const ReturnSpec> returns;
   Needs needs = Needs::nothing;
 
+  bool is_request() const { return name == "request"; }
+
   const ArgumentSpec* find_argument(std::string_view argument) const;
   const ReturnSpec* find_return(std::string_view value) const;
 };
@@ -86,6 +90,8 @@ std::span<const VerbSpec> world_verbs();
 std::span<const VerbSpec> operator_verbs();
 // The part of actor_verbs() that drives a real Processor.
 std::span<const VerbSpec> processor_verbs();
+// The verb `request` with that API, as a parsed step has it.
+const VerbSpec* request_verb(protocol::ApiKey key);
 const VerbSpec* find_actor_verb(std::string_view name);
 const VerbSpec* find_world_verb(std::string_view name);
 std::string_view to_string(ArgumentType type);

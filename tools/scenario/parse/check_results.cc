@@ -1,0 +1,111 @@
+// Checks what a step expects and saves against the results that its verb has.
+#include "protocol/base/text.h"
+#include "tools/scenario/parse/saved_values.h"
+#include "tools/scenario/parse/words.h"
+#include "tools/scenario/request/expected_fields.h"
+#include "tools/scenario/run/matching.h"
+
+namespace fencepost::scenario {
+
+namespace {
+
+bool has_shape(const Node& node, Shape shape, const std::set<std::string>& saved) {
+  if (node.is_scalar() && refers_to(node, saved)) return true;
+  if (shape != Shape::map && is_condition(node))
+    return std::ranges::all_of(node.entries, [&](const Node::Entry& it) {
+      return has_shape(it.value, it.key == "not" ? shape : Shape::number, saved);
+    });
+  switch (shape) {
+    case Shape::number:
+      return node.is_scalar() && parse_number<std::int64_t>(node.text).has_value();
+    case Shape::text:
+      return node.is_scalar() || node.is_null();
+    case Shape::boolean:
+      return node.is_scalar() && parse_boolean(node.text).has_value();
+    case Shape::list:
+      return node.is_list();
+    case Shape::map:
+      return node.is_map();
+  }
+  return false;
+}
+
+std::string shape_name(Shape shape) {
+  switch (shape) {
+    case Shape::number:
+      return "a whole number";
+    case Shape::text:
+      return "a text";
+    case Shape::boolean:
+      return "true or false";
+    case Shape::list:
+      return "a list [a, b]";
+    case Shape::map:
+      return "a map {a: b}";
+  }
+  return {};
+}
+
+const ReturnSpec* checked_return(const VerbSpec& verb, const std::string& name, Place place,
+                                 std::vector<std::string> names, Mistakes& mistakes) {
+  if (const ReturnSpec* spec = verb.find_return(name)) return spec;
+  for (const ReturnSpec& it : verb.returns) names.emplace_back(it.name);
+  mistakes.add(place, "the answer of " + in_quotes(verb.name) + " has no " + in_quotes(name) +
+                          suggestion(name, names));
+  return nullptr;
+}
+
+void check_verb_value(const Step& step, const VerbSpec& verb, const Node::Entry& entry,
+                      Mistakes& mistakes) {
+  const ReturnSpec* spec = checked_return(verb, entry.key, entry.place, {"error"}, mistakes);
+  if (spec != nullptr && !has_shape(entry.value, spec->shape, step.uses))
+    mistakes.add(entry.value.place, in_quotes(entry.key) + " is " + shape_name(spec->shape) +
+                                        ", not " + in_quotes(to_string(entry.value)));
+  for (const Node& item : entry.value.items)
+    if (entry.key == "records" && !is_condition(item))
+      mistakes.check_keys(item, {"key", "value", "headers"}, "a record");
+}
+
+std::vector<Node::Entry> expected_entries(const Step& step) {
+  std::vector<Node::Entry> entries;
+  if (!step.expect) return entries;
+  if (step.expect->otherwise) entries = step.expect->otherwise->values.entries;
+  for (const auto& [variant, outcome] : step.expect->by_variant)
+    entries.insert(entries.end(), outcome.values.entries.begin(), outcome.values.entries.end());
+  std::erase_if(entries, [](const Node::Entry& it) { return it.key == "error"; });
+  return entries;
+}
+
+}  // namespace
+
+void check_results(const Step& step, const Step& answering, Mistakes& mistakes) {
+  const VerbSpec& verb = *answering.verb;
+  if (verb.is_request())
+    return check_expected_fields(step, expected_entries(step), answering, mistakes);
+  for (const Node::Entry& entry : expected_entries(step))
+    check_verb_value(step, verb, entry, mistakes);
+  for (const Node::Entry& entry : step.saves.entries)
+    if (const auto path = path_segments(entry.value.text); !path.empty())
+      checked_return(verb, path.front(), entry.value.place, {}, mistakes);
+}
+
+void check_saved_names(const Scenario& scenario, Mistakes& mistakes) {
+  // In a file that saves nothing, $ is an ordinary character.
+  if (std::ranges::all_of(scenario.steps, &Node::is_null, &Step::saves)) return;
+  for (const Variant& variant : scenario.variants) {
+    std::set<std::string> saved;
+    for (const Step& step : scenario.steps) {
+      if (!step.runs_in(variant.name)) continue;
+      for (const std::string& name : needed_values(step, variant.name))
+        if (!saved.contains(name))
+          return mistakes.add(
+              step.place,
+              "no earlier step saves " + in_quotes(name) +
+                  (variant.name.empty() ? "" : " in variant " + in_quotes(variant.name)) +
+                  suggestion(name, {saved.begin(), saved.end()}));
+      for (const Node::Entry& entry : step.saves.entries) saved.insert(entry.key);
+    }
+  }
+}
+
+}  // namespace fencepost::scenario
