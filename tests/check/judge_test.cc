@@ -223,6 +223,14 @@ TEST_CASE("generation -1 is worth a warning only for a member of a group", "[che
   REQUIRE_THAT(warnings_about(profile, {}).at(0), Catch::Contains("generation -1"));
 }
 
+TEST_CASE("a replication factor that was given is not lowered in silence", "[check]") {
+  Options options;
+  options.cluster.broker_count = 3;
+  const int factor = options.cluster.offsets_topic_replication_factor = GENERATE(3, 4);
+  options.cluster.broker_config["offsets.topic.replication.factor"] = std::to_string(factor);
+  CHECK(warnings_about({}, options).empty() == (factor == 3));
+}
+
 TEST_CASE("a shared transactional id is worth a warning only for members of a group", "[check]") {
   Profile profile;
   profile.contested_ids = {"relay"};
