@@ -13,7 +13,7 @@ variants:
   - {name: restarted, premise: P is idempotent but restarts before it retries.}
 steps:
   - P.init_producer_id: {transactional_id: null}
-    premise: P asks for a producer id. It uses no transactions.
+    premise: P asks for a producer id.
     only: [idempotent, restarted]
   - P.produce: {to: payments-0, key: order-1, value: paid}
     premise: The connection closes before the response arrives.
