@@ -10,35 +10,13 @@ import { relayExercise } from "./relay.js";
 import { showRun } from "./results.js";
 import { Runner } from "./runner.js";
 
-/** The viewer's words for versions, epochs and transactions, and what the first chapter shows. @type {[RegExp, string][]} */
-const untaughtWords = [
-  [/ v\d+ to \S+/g, ""],
-  [/, (producer )?epoch \d+/g, ""],
-  [/^ (\d+)\/\d+$/, " id $1"],
-  [/transactional_id: none| It uses no transactions\./g, ""],
-  [/Transaction coordinator/g, "Kafka"],
-];
-
-/** Keeps them out of whatever the viewer draws in `root`. @param {Element} root */
-function hideUntaughtWords(root) {
-  new MutationObserver(() => {
-    const walker = document.createTreeWalker(root, NodeFilter.SHOW_TEXT);
-    while (walker.nextNode()) {
-      const node = walker.currentNode;
-      const text = node.nodeValue ?? "";
-      const shown = untaughtWords.reduce((it, [words, plain]) => it.replace(words, plain), text);
-      if (shown !== text) node.nodeValue = shown;
-    }
-  }).observe(root, { childList: true, subtree: true });
-}
-
-/** @param {string} name @param {string | null} title @param {AbortSignal} signal */
-function experiment(name, title, signal) {
+/** @param {string} name @param {string | null} title @param {AbortSignal} signal @param {boolean} isBasic */
+function experiment(name, title, signal, isBasic) {
   const runner = new Runner(signal);
   /** @param {boolean} predict */
   async function run(predict) {
     await runner.start((ask) =>
-      showRun(ask, content.scenarios[name], { predict, header: false, headingLevel: 3 }),
+      showRun(ask, content.scenarios[name], { predict, isBasic, header: false, headingLevel: 3 }),
     );
     // The paragraph before an experiment says what to look at.
     (node.previousElementSibling?.closest("p") ?? node).scrollIntoView();
@@ -76,13 +54,10 @@ export function chapterPage(page, signal) {
     if (parent?.tagName !== "P" || parent.childNodes.length !== 1) continue;
     const { scenario, exerciseName: name = "" } = link.dataset;
     const exercise = content.exercises[name];
-    if (scenario) parent.replaceWith(experiment(scenario, link.textContent, signal));
+    if (scenario) parent.replaceWith(experiment(scenario, link.textContent, signal, page.number === 1));
     else if (exercise?.relay)
       parent.replaceWith(...relayExercise({ name, exercise, signal }), ...hintFolds(exercise.hints));
   }
-  body.classList.toggle("c-first-chapter", page.number === 1);
-  if (page.number === 1)
-    for (const it of body.querySelectorAll(".c-experiment")) hideUntaughtWords(it);
   if (page.number) {
     const questions = element("h3", {}, "Questions to discuss");
     body

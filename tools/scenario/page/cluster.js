@@ -4,7 +4,7 @@
 
 /** @typedef {ReturnType<typeof Fencepost.history.create>} FpHistory */
 /** @typedef {{state: FpState, before: FpState, history: FpHistory, level: number,
- *     showsFlush?: boolean}} FpScene */
+ *     showsFlush?: boolean, isBasic?: boolean}} FpScene */
 
 Fencepost.cluster = (() => {
   const {element, heading} = Fencepost.dom;
@@ -73,7 +73,8 @@ Fencepost.cluster = (() => {
         'span.producer',
         {},
         writer && element('b', {}, writer),
-        batch.producer !== undefined && ` ${batch.producer}/${batch.epoch}`,
+        batch.producer !== undefined &&
+          (scene.isBasic ? ` id ${batch.producer}` : ` ${batch.producer}/${batch.epoch}`),
       ),
       // A transaction's batches are numbered too, but their status matters more.
       batch.state === 'plain' &&

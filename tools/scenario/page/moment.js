@@ -151,7 +151,7 @@ Fencepost.moment = (() => {
           ' Include earlier steps',
         ),
       ),
-      Fencepost.sequence.draw(events, current),
+      Fencepost.sequence.draw(events, current, view.isBasic),
       !isHidden && drawWire(view, step),
     );
   }
@@ -207,6 +207,7 @@ Fencepost.moment = (() => {
       before: history.stateAt(from),
       history,
       showsFlush,
+      isBasic: view.isBasic,
       level: view.level + 2,
     });
   }

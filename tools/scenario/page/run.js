@@ -42,6 +42,16 @@ Fencepost.run = (() => {
       );
   }
 
+  /**
+   * Describes a step by its outcome and values, for a reader who knows no epochs or versions.
+   * @param {FpStep} step any other object of a Report is returned as it is
+   */
+  function basicStep(step) {
+    if (step.outcome === 'UNKNOWN_OUTCOME') return {...step, result: 'UNKNOWN_OUTCOME: no response'};
+    if (step.verb !== 'init_producer_id' || errorOf(step)) return step;
+    return {...step, arguments: null, result: `no error; producer id ${step.values.producer_id}`};
+  }
+
   /** @param {any[]} objects */
   function read(objects) {
     /** @type {FpScenario[]} */
@@ -152,5 +162,5 @@ Fencepost.run = (() => {
   /** @param {FpStep} step */
   const errorOf = step => (step.outcome && step.outcome !== 'NONE' ? step.outcome : '');
 
-  return {read, addStep, indexAt, phasesOf, valueText, isTuning, drawTitle, errorOf};
+  return {read, addStep, basicStep, indexAt, phasesOf, valueText, isTuning, drawTitle, errorOf};
 })();

@@ -16,23 +16,23 @@ Fencepost.sequence = (() => {
     broker: 'Broker',
   };
 
-  function parseLane(lane = '') {
+  function parseLane(lane = '', isBasic = false) {
     const [role] = lane.split(':'),
       name = lane.slice(role.length + 1);
     const rank = Object.keys(roles).indexOf(role);
     return role === 'client'
       ? {rank, name: name || '(no id)', detail: 'client'}
-      : {rank, name: roles[role], detail: `broker ${name}`};
+      : {rank, name: roles[isBasic && role === 'transactions' ? 'broker' : role], detail: `broker ${name}`};
   }
 
   /** The fields that decide what a broker does with a message. @param {FpEvent} event */
-  function detailOf({kind, label, text = '', error}) {
+  function detailOf({kind, label, text = '', error}, isBasic = false) {
     if (kind === 'response')
       return label === 'Produce' && !error && text.match(/\boffset \d+/)?.[0];
     if (label === 'Produce') {
       const [, id, epoch, sequence] =
         text.match(/ producer (\d+)\/(\d+) sequence (\d+)( \(no txn\))?$/) ?? [];
-      return id && `producer id ${id}, epoch ${epoch}, sequence ${sequence}`;
+      return id && `producer id ${id}, ${isBasic ? '' : `epoch ${epoch}, `}sequence ${sequence}`;
     }
     if (label === 'OffsetFetch') return text.match(/require_stable$/)?.[0];
     if (label === 'EndTxn') return text.match(/(COMMIT|ABORT)(?= producer [\d/]+$)/)?.[0];
@@ -40,17 +40,18 @@ Fencepost.sequence = (() => {
   }
 
   /** @param {FpEvent} event @param {string[]} lanes */
-  function drawMessage(event, lanes) {
+  function drawMessage(event, lanes, isBasic = false) {
     const from = lanes.indexOf(event.lane ?? ''),
       to = lanes.indexOf(event.to ?? '');
     const text = event.kind === 'request' ? (event.label ?? '') : (event.error ?? 'response');
-    const detail = detailOf(event);
+    const detail = detailOf(event, isBasic);
+    const [sender, receiver] = [event.lane, event.to].map(it => parseLane(it, isBasic).name);
     const first = 2 * Math.min(from, to) + 2,
       last = 2 * Math.max(from, to) + 2;
     return element(
       `li.message.${event.kind}.${event.fate ?? ''}.${to < from ? 'leftward' : ''}`,
       {class: event.error && 'refused', title: `${event.label} ${event.text ?? ''}`},
-      element('span.unseen', {}, `${parseLane(event.lane).name} to ${parseLane(event.to).name}: `),
+      element('span.unseen', {}, `${sender} to ${receiver}: `),
       element(
         'span.words',
         {style: `grid-column: ${first - 1} / ${last + 1}`},
@@ -65,7 +66,7 @@ Fencepost.sequence = (() => {
    * @param {FpEvent[]} timeline may contain events of kind "step", which are drawn as dividers
    * @param {FpEvent} [current] the event to mark
    */
-  function draw(timeline, current) {
+  function draw(timeline, current, isBasic = false) {
     const all = timeline.filter(it => it.label || it.text),
       events = all.slice(-rowsShown);
     if (events.length === 0) return element('p.hint', {}, 'No messages.');
@@ -75,7 +76,7 @@ Fencepost.sequence = (() => {
         (one, other) => parseLane(one).rank - parseLane(other).rank || one.localeCompare(other),
       );
     const rows = events.map(it => {
-      if (it.to) return drawMessage(it, lanes);
+      if (it.to) return drawMessage(it, lanes, isBasic);
       const columns = it.lane ? `${2 * lanes.indexOf(it.lane) + 1} / span 2` : '1 / -1';
       return element(
         'li',
@@ -102,7 +103,7 @@ Fencepost.sequence = (() => {
         'div.lanes',
         {},
         lanes
-          .map(lane => parseLane(lane))
+          .map(lane => parseLane(lane, isBasic))
           .map(it => element('p', {}, element('b', {}, it.name), element('small', {}, it.detail))),
       ),
       element('ol', {}, rows),

@@ -14,6 +14,7 @@
  * @property {number} phase from 1; 0 is the end of the step
  * @property {boolean} predicts
  * @property {boolean} showsEarlier whether the sequence diagram includes earlier steps
+ * @property {boolean} isBasic whether epochs, transactions, watermarks and versions are left out
  * @property {number} level of the top heading
  * @property {Set<string>} opened
  * @property {Map<FpStep, string>} answers empty for a question that was only revealed
@@ -24,7 +25,7 @@
  * @typedef {{file?: string | number, variant?: string | (string | number)[], step?: number,
  *     phase?: number, predict?: boolean}} FpPlace a file or variant is a name, or a position from 1
  * @typedef {FpPlace & {header?: boolean, headingLevel?: number, isLive?: boolean, ownsPage?: boolean,
- *     keepsNumbers?: boolean, onShow?: (view: FpView) => void,
+ *     keepsNumbers?: boolean, isBasic?: boolean, onShow?: (view: FpView) => void,
  *     onAnswer?: (it: {variant: string, step: number, answer: string, isCorrect: boolean}) => void}} FpOptions
  */
 
@@ -70,7 +71,9 @@ Fencepost.mountRun = (() => {
     /** @param {Element} parent @param {any[]} objects @param {FpOptions} options */
     constructor(parent, objects, options) {
       this.options = options;
-      this.scenarios = Fencepost.run.read(objects);
+      this.scenarios = Fencepost.run.read(
+        options.isBasic ? objects.map(Fencepost.run.basicStep) : objects,
+      );
       if (this.scenarios.length === 0) throw new Error('The report contains no scenario.');
       /** @type {FpView} */
       this.view = {
@@ -79,6 +82,7 @@ Fencepost.mountRun = (() => {
         positions: new Map(),
         keepsNumbers: Boolean(options.isLive || options.keepsNumbers),
         showsEarlier: false,
+        isBasic: Boolean(options.isBasic),
         level: options.headingLevel ?? 2,
         opened: new Set(),
         answers: new Map(),
@@ -113,7 +117,7 @@ Fencepost.mountRun = (() => {
       });
       this.root = element(
         'div.fp.viewer',
-        {tabindex: -1, keydown: event => this.press(event)},
+        {class: options.isBasic && 'basic', tabindex: -1, keydown: event => this.press(event)},
         this.head,
         element('div.panes', {}, this.story, element('div.stage', {}, this.drawBar(), this.moment)),
         this.said,
