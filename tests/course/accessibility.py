@@ -17,6 +17,8 @@ VIEWS = {
     "work": [],
     "playground?example=explore/epoch-order": ["Explore", "Step through this schedule"],
     "exercises?name=relay-3-crash": ["Start again", "Run line", "Run line", "Crash"],
+    "exercises?name=relay-8-short-recovery": ["Start again", *["Run line"] * 5, "Crash"],
+    "single-writer": [],
     "exercises?name=three-restarts": ["Check"],
     "exercises?name=lose-the-decision": ["Start again", "Run step"],
     "exercises?name=zombie-initializes-last": ["Start again", "Run step", "Run step"],

@@ -45,11 +45,6 @@ def download_work(student):
     return file
 
 
-def load_work(student, file):
-    picker = student.call("Runtime.evaluate", expression="document.getElementById('work-file')")
-    student.call("DOM.setFileInputFiles", files=[str(file)], objectId=picker["result"]["objectId"])
-
-
 def does_the_lab_and_gets_full_marks(student, fencepost):
     student.ask("localStorage.clear()")
     student.visit("epochs")
@@ -71,9 +66,9 @@ def does_the_lab_and_gets_full_marks(student, fencepost):
     folder = student.downloads / "class"
     folder.mkdir(parents=True)
     file = download_work(student).rename(folder / f"{NAME}_17_assignsubmission_file_lab.json")
-    run(fencepost, "grade", "lab", "--class", folder, "--csv", student.downloads / "marks.csv")
+    run(fencepost, "grade", "relay-lab", "--class", folder, "--csv", student.downloads / "marks.csv")
     [row] = csv.DictReader((student.downloads / "marks.csv").read_text("utf-8-sig").splitlines())
-    assert (row["student"], row["total"], row["total_max"]) == (NAME, "20", "20"), row
+    assert (row["student"], row["total"], row["total_max"]) == (NAME, "19", "19"), row
 
     # Another computer, on which somebody has begun one of the exercises.
     student.ask("localStorage.clear()")
@@ -81,9 +76,9 @@ def does_the_lab_and_gets_full_marks(student, fencepost):
     student.click("[name=answer-0]")
     student.type("somebody else's")
     student.visit("work")
-    load_work(student, student.downloads / "marks.csv")
+    student.load_work(student.downloads / "marks.csv")
     student.sees(".c-bad", "Nothing was loaded")
-    load_work(student, file)
+    student.load_work(file)
     title = student.ask("courseContent.exercises['skip-an-open-transaction'].title")
     student.sees(".c-neutral", title)
     student.choose("Use the file's")

@@ -18,6 +18,7 @@ from pathlib import Path
 
 sys.path[:0] = [str(Path(__file__).resolve().parents[1] / it) for it in ("interop", "packages")]
 import cases
+from board import check_board
 from diagrams import diagrams_agree_with_runs
 from journeys import ENDLESS, EXERCISES
 from shell import ROOT, run
@@ -119,7 +120,13 @@ def experiments_show_what_their_chapters_say(fencepost):
     assert ids == ["y-0", "y-0"], ids
 
 
+def the_boards_requests_agree_with_the_logs(fencepost):
+    with CourseServer(fencepost) as server:
+        check_board(server, fencepost)
+
+
 CHECKS = [
+    the_boards_requests_agree_with_the_logs,
     refuses_other_origins_and_bad_requests,
     a_search_ends_with_its_connection_or_the_server,
     a_lecturer_adds_exercises_and_hides_solutions,

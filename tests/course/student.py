@@ -83,3 +83,11 @@ class Student(Browser):
         file = self.downloads / f"{name}.yaml"
         self.eventually(lambda: file.exists() and file.stat().st_size, "no download")
         return file
+
+    def load_work(self, file):
+        picker = self.call("Runtime.evaluate", expression="document.getElementById('work-file')")
+        self.call("DOM.setFileInputFiles", files=[str(file)], objectId=picker["result"]["objectId"])
+
+    def reduce_motion(self, is_reduced):
+        value = "reduce" if is_reduced else "no-preference"
+        self.call("Emulation.setEmulatedMedia", features=[{"name": "prefers-reduced-motion", "value": value}])

@@ -139,23 +139,22 @@ class Classes(unittest.TestCase):
         write({os.fsdecode(b"Ren\xe9e.yaml"): f"```yaml\n{pasted}```"})
         rows = marks()
         assert rows.pop("Renée")["total"] == "5"
-        assert [(it["total"], it["name_in_files"], it["problems"]) for it in rows.values()] == [
-            ("7", "Šimon Léa", "")
-        ] * 4
+        assert [(it["total"], it["name_in_files"]) for it in rows.values()] == [("7", "Šimon Léa")] * 4
+        assert all(re.fullmatch(r"\S+ is also signed Šimon Léa", it["problems"]) for it in rows.values())
 
     @unittest.skipIf(IS_SANITIZED, "searches are slow under a sanitizer")
     def test_every_answer_finds_its_exercise_by_content(self):
         # A name that is wrong must not mislead, and neither may a missing title.
         for file in EXERCISES.glob("*/solution.yaml"):
             text = re.sub("title: .*", "", file.read_text())
-            write({f"{file.parent.name}/{PREDICT}.yaml": text})
+            write({f"{file.parent.name}/{PREDICT}.yaml": f"name: {file.parent.name}\n{text}"})
         for name, row in marks("--jobs", "2").items():
             assert row[name] == row["total"] != "0" and not row["problems"], row
 
     def test_of_two_answers_the_better_counts_and_both_are_named(self):
         wrong = solution(PREDICT).replace("Ongoing", "CompleteAbort")
-        write({"Ann/a.yaml": solution(PREDICT), "Ann/a (1).yaml": wrong, "Bob/b.yaml": wrong})
-        write({"Bob/copy.yaml": wrong})
+        write({"Ann/a.yaml": solution(PREDICT), "Ann/a (1).yaml": wrong + "name: Ann"})
+        write(dict.fromkeys(("Bob/b.yaml", "Bob/copy.yaml"), wrong + "name: Bob"))
         rows = marks()
         assert totals(rows) == {"Ann": 5, "Bob": 4} and not rows["Bob"]["problems"]
         assert "counts: Ann/a.yaml, and not Ann/a (1).yaml" in rows["Ann"]["problems"]

@@ -6,6 +6,7 @@ usage: platforms.py FENCEPOST [SANITIZER]
 
 import json
 import os
+import random
 import re
 import shutil
 import sys
@@ -30,6 +31,10 @@ def signed(name, text=RIGHT):
 def fresh(files):
     shutil.rmtree("class", ignore_errors=True)
     write(files)
+
+
+def students():
+    return [json.loads(it) for it in grade("--class", "class", "--json", code=0).splitlines()]
 
 
 def filled(sheet, *options, code=0):
@@ -112,85 +117,67 @@ class Downloads(InFolder):
             files |= {f"lab-1-submissions/lab-1-{user}/{name}": it for name, it in own.items()}
         self.expect(files, {"i-bergi-berg": 5, "mkurzmkurz": 4})
 
-    def test_a_doubt_stops_the_marking(self):
-        several, same = "may hold several students", "carry the same name"
-        for files, reason in [
-            ({"late/a.json": signed("Ann Lee"), "late/b.json": signed("Bob Roe"), **MOODLE}, several),
-            ({"late/Ann.yaml": RIGHT, "late/Bob.yaml": RIGHT, **MOODLE}, several),
-            ({"late/Ann.yaml": RIGHT, "late/Bob.yaml": solution(REPAIR), **MOODLE}, several),
-            ({"lab-11-03-2026/ann/a.yaml": RIGHT, "lab-11-03-2026/bob/a.yaml": solution(REPAIR)}, several),
-            ({"all.zip": zipped({"ann/a.yaml": RIGHT, "bob/a.yaml": WRONG}), "Cy.yaml": RIGHT}, several),
-            ({f"{PREDICT}/ann.yaml": RIGHT, f"{PREDICT}/bob.yaml": WRONG, "Cy.yaml": RIGHT}, several),
-            ({"lab_2026_1015_a.json": signed("Ann"), "lab_2026_1130_a.json": signed("Bob")}, several),
-            ({"Berg, Ida.yaml": RIGHT, **MOODLE}, same),
-            ({"email.json": signed("ida berg"), **MOODLE}, same),
-            ({"Ann Lee.yaml": RIGHT, "leeann_4711_9001_a.yaml": RIGHT}, same),
-            ({"Ann.fencepost.json": signed(""), "Ann.fencepost (1).json": signed("")}, same),
-            ({f"Ann-{PREDICT}.yaml": RIGHT, f"Ann-{REPAIR}.yaml": solution(REPAIR)}, same),
-            ({"1.zip": zipped(MOODLE), "2.zip": zipped({"Ida Berg_9_assignsubmission_file_a": RIGHT})}, same),
-            ({f"{PREDICT}.yaml": RIGHT}, "named after an exercise"),
+    def test_no_file_name_merges_two_students(self):
+        """Everybody answers the same exercise, so each file must get its own row."""
+        choose = random.Random(1).choice
+        starts = ["", "kafka_2026_", "lab_101_", "ann_LATE_4711_", "late/", "Mon/blue/", "Jo Smith/", "a/b/", "ann-"]
+        middles = ["{}_berg", "part{}", "Ann ({})", "{}/a", "{}_1015_x", "Team {}/final"]
+        for _ in range(2 if IS_SANITIZED else 10):
+            files = {
+                choose(starts) + choose(middles).format(10000 + it) + ".yaml": choose(["", f"name: S{it}\n"]) + RIGHT
+                for it in range(choose([3, 30]))
+            }
+            fresh(files)
+            rows = students()
+            assert sorted(it["results"][0]["submission"] for it in rows) == sorted(files)
+            assert all(it["problems"] or it["name_in_files"] or it["id"] for it in rows), rows
+
+    def test_files_share_a_row_only_with_evidence(self):
+        ann, bo, repair = "name: Ann Lee\n", "name: Bo Ek\n", solution(REPAIR)
+        one, other = "kafka_2026_1234567_berg", "kafka_2026_7654321_kurz"
+        for files, wanted, warning in [
+            ({one: RIGHT, other: repair}, {one: 5, other: 1}, "no roster shows that 2026"),
+            ({"ann-1": RIGHT, "ann-2": repair}, {"ann-1": 5, "ann-2": 1}, "whose work this is"),
+            ({"a": ann + RIGHT, "b": ann + repair}, {"Ann Lee": 6}, "joined by the name"),
+            ({"a": ann + RIGHT, "b": ann + WRONG}, {"a": 5, "b": 4}, "also signed Ann Lee"),
+            ({"late/a": ann + RIGHT, "late/b": bo + repair}, {"a": 5, "b": 1}, "signed Ann Lee and Bo Ek"),
+            ({"x/Ann/a": RIGHT, "x/Ann/b": repair, "x/Bo/a": WRONG}, {"Ann": 6, "Bo": 4}, "both answer"),
+            ({"blue/ann": RIGHT, "blue/bo": repair}, {"blue": 6}, "that they are one student's"),
+            ({"Ann Lee": RIGHT, "lee_ann/a": WRONG}, {"Ann Lee": 5, "lee_ann": 4}, "has the same name"),
         ]:
             fresh(files)
-            assert reason in grade("--class", "class", "--csv", "marks.csv", code=2), files
-            assert not Path("marks.csv").exists()
-        write({"one.zip": zipped({"Ann/a.yaml": RIGHT, "Ann/b.yaml": solution(REPAIR)})}, ".")
-        assert "may be one student's" in grade("--class", "one.zip", code=2)
+            rows = marks()
+            assert totals(rows) == wanted and all(warning in it["problems"] for it in rows.values()), rows
 
-    def test_unsigned_files_are_not_merged_on_a_guess(self):
-        repair = solution(REPAIR)
-        for one, other in [
-            ("Mon/Ann Lee/a.yaml", "Mon/Bo Ek/b.yaml"),
-            ("Mon/ann.yaml", "Mon/bo.yaml"),
-            ("Group 2/4711.yaml", "Group 2/4712.yaml"),
-            ("Smith/alee/a.yaml", "Smith/bek/a.yaml"),
-            ("blue/Ann.yaml", "blue/Bo.yaml"),
-            ("Jo Smith/Ann Lee.yaml", "Jo Smith/Ann Wu.yaml"),
-            (f"Tue/ann-{PREDICT}.yaml", f"Tue/bo-{REPAIR}.yaml"),
+    def test_a_classmates_file_is_flagged_on_every_platform(self):
+        for pattern in [
+            "{first} {last}_{id}_assignsubmission_file/a.json",
+            "Participant_{id}_assignsubmission_file_a.json",
+            "{last}{first}_{id}_9{id}_a.json",
+            "anon_Xy{id}_9{id}_a.json",
+            f"Lab_u{{id}}_{TIME}_a.json",
+            "Abgaben/{last}_{first}_u_{id}/a.json",
+            "lab-submissions/lab-u{id}/a.json",
+            "{first} {last}.json",
         ]:
-            for text in (RIGHT, "name: Ann Lee\n" + RIGHT):
-                fresh({one: text, other: repair, "Cy.yaml": RIGHT})
-                assert "may hold several students" in grade("--class", "class", code=2), one
-        fresh({"blue/Ann.yaml": "name: blue\n" + RIGHT, "blue/Bo.yaml": repair})
-        assert totals(marks()) == {"blue": 6}
-        fresh({"blue/ann.yaml": RIGHT, "blue/bo.yaml": repair})
-        assert "marked as one student, although" in marks()["blue"]["problems"]
+            people = [("Ida", "Berg", "Ida Berg"), ("Mia", "Kurz", "Ida Berg"), ("Zoe", "Roth", "Zoe Roth")]
+            files = {pattern.format(first=a, last=b, id=701 + i): signed(c) for i, (a, b, c) in enumerate(people)}
+            fresh(files | {it.replace("a.json", ".git/HEAD"): "" for it in files if it.startswith("lab-")})
+            _, mia, zoe = students()
+            assert "Ida Berg" in mia["problems"][0] and not zoe["problems"], (pattern, mia, zoe)
 
-    def test_unsigned_files_are_not_split_on_a_guess(self):
-        for one, other in [
-            ("ann-part1.yaml", "ann-part2.yaml"),
-            ("Ann Lee - Task 1.yaml", "Ann Lee - Task 2.yaml"),
-            ("q1_ann.yaml", "q2_ann.yaml"),
-            ("ann1.yaml", "ann2.yaml"),
-            ("ann-a.yaml", "ann-b.yaml"),
-            ("ann-restarts.yaml", "ann-recover.yaml"),
-            ("ann-part1/a.yaml", "ann-part2/a.yaml"),
-            ("Ann Lee_7_assignsubmission_file/a.yaml", "ann-lee-part2.yaml"),
-        ]:
-            fresh({one: RIGHT, other: solution(REPAIR), "Bo Ek.yaml": RIGHT})
-            assert "carry the same name" in grade("--class", "class", code=2), one
-
-    def test_ordinary_names_raise_no_doubt(self):
-        pairs = [
-            ("Ann/part1/a.yaml", "Ann/part2/a.yaml"),
-            (f"bek/{PREDICT}/starter.yaml", "bek/recover-too-little/starter.yaml"),
-            ("Cy Fox/guess.yaml", "Cy Fox/bound.yaml"),
-            ("Sun/Answers.yaml", "Sun/Repair.yaml"),
-            ("Team 1/q1.yaml", "Team 1/q2.yaml"),
-        ]
-        files = {name: text for pair in pairs for name, text in zip(pair, (RIGHT, solution(REPAIR)), strict=True)}
-        files |= {"alee1.yaml": RIGHT, "alee2.yaml": WRONG, "student1.yaml": RIGHT, "student2.yaml": solution(REPAIR)}
-        fresh(files | {"lab1_a_wu.yaml": RIGHT, "lab1_b_wu.yaml": WRONG})
-        rows = marks()
-        assert totals(rows) == dict.fromkeys(("Ann", "bek", "Cy Fox", "Sun", "Team 1"), 6) | {
-            "alee1": 5, "alee2": 4, "student1": 5, "student2": 1, "lab1_a_wu": 5, "lab1_b_wu": 4,
-        }  # fmt: skip
-        assert not any(it["problems"] for it in rows.values()), rows
+    def test_names_from_windows_are_decoded_and_reported(self):
+        archive = zipped({"S@ren Jo#o.yaml": RIGHT, "Łucja.yaml": WRONG})
+        write({"all.zip": archive.replace(b"S@ren Jo#o", "Søren João".encode("cp850"))}, ".")
+        assert totals(marks(folder="all.zip")) == {"Søren João": 5, "Łucja": 4}
+        assert re.search(r"code page 850.*: Søren João.yaml\n", grade("--class", "all.zip", code=0))
 
     def test_a_group_is_one_row(self):
         start = "Default group_assignsubmission_file_"
         self.expect({start + "a.yaml": RIGHT, start + "b.yaml": solution(REPAIR)}, {"Default group0": 6})
         fresh({"team1_701_9001_a.json": signed("Ida Berg"), "team1_701_9002_b.json": signed("Mia Kurz", WRONG)})
-        assert totals(marks()) == {"team1701": 5}
+        sheet = 'Student,ID,Lab (1)\n"Berg, Ida",701,{}\n'
+        assert filled(sheet.format(""))[0].decode() == sheet.format(5)
 
     def test_hand_ins_of_another_set_are_pointed_out(self):
         fresh({"Ann.json": work_file("Ann", {f"passed/{it}": solution(it) for it in (PREDICT, REPAIR, "stale-generation")})})
@@ -225,9 +212,12 @@ class Downloads(InFolder):
     def test_a_set_has_the_same_maximum_for_everybody(self):
         sets = json.loads((EXERCISES / "sets.json").read_text())
         teaching = (EXERCISES.parent / "course/teaching.md").read_text()
-        assert re.findall(r"\(\.\./exercises/([\w-]+)\)", teaching) == sets["lab"]
-        assert "fencepost grade lab --class" in teaching
-        for name, points in (("lab", "20"), ("scenario-lab", "21")):
+        assert re.findall(r"\(\.\./exercises/([\w-]+)\)", teaching) == sets["relay-lab"]
+        assert "fencepost grade relay-lab --class" in teaching
+        for start, end, row in re.findall(r"\| (\d+)–(\d+) \|(.*)", teaching):
+            tasks = [(EXERCISES / it / "exercise.yaml").read_text() for it in re.findall(r"exercises/([\w-]+)", row)]
+            assert int(start) + sum(int(re.search(r"minutes: (\d+)", it)[1]) for it in tasks) <= int(end) <= 90
+        for name, points in (("relay-lab", "19"), ("lab", "20"), ("scenario-lab", "21")):
             work = {f"passed/{it}": solution(it) for it in sets[name]}
             extra = {"passed/late-produce-by-release": solution("late-produce-by-release")}
             fresh({"Ann.json": work_file("Ann", work), "Kay.json": work_file("Kay", work | extra)})
@@ -236,19 +226,21 @@ class Downloads(InFolder):
 
 
 class Rosters(InFolder):
-    def test_moodles_worksheet_changes_only_in_its_marks(self):
+    def test_moodles_worksheet_changes_only_in_its_marks_and_empty_feedback(self):
         fresh(MOODLE | {"Zoe\u0308 Roth.yaml": RIGHT, "Nobody.yaml": RIGHT, "Al Oh_705_assignsubmission_file_a": "%PDF"})
+        write({"Bo Ek.yaml": RIGHT})
         sheet = (
             '\ufeffIdentifier,"Full name",Grade,"Maximum grade","Feedback comments"\r\n'
             '"Participant 701","Ida Berg",<5>,5.00,"two\nlines, ""quoted"""\r\n'
-            '"Participant 702","Mia Kurz",<4>,5.00,\r\n'
+            '"Participant 702","Mia Kurz",<4>,5.00,Good\r\n'
+            '"Participant 706","Bo Ek",<5>,5.00<,"All answers are right.">\r\n'
             '"Participant 703","Zoë Roth",<5>,5.00,=1+1\r\n'
             '"Participant 704","Ida Berg",3.00,5.00,\r\n'
             '"Participant 705","Al Oh",,5.00,\r\n'
         )
-        result, output = filled(re.sub("<.>", "", sheet))
+        result, output = filled(re.sub("<.*?>", "", sheet))
         assert result.decode() == re.sub("[<>]", "", sheet)
-        for note in ("No hand-in: Ida Berg", "Not in the sheet: 'Nobody.yaml'", "Mark by hand: Al Oh", "3 of 5"):
+        for note in ("No hand-in: Ida Berg", "Not in the sheet: 'Nobody.yaml'", "Mark by hand: Al Oh", "4 of 6"):
             assert note in output, output
 
     def test_a_german_anonymous_worksheet_is_scaled(self):
@@ -272,6 +264,23 @@ class Rosters(InFolder):
         fresh(MOODLE)
         sheet = '"First name","Last name","Assignment: Lab (Real)","Course total (Real)"\nMia,Kurz,{},-\n'
         assert filled(sheet.format("-"))[0].decode() == sheet.format("4")
+
+    def test_a_moodle_item_gets_points_and_feedback_among_its_columns(self):
+        fresh({"Mia Kurz/a.yaml": WRONG, "Ida Berg/<b>é.pdf": "%PDF", "Ida Berg/a.yaml": RIGHT})
+        kinds = ("Percentage", "Real", "Letter", "Feedback")
+        head = "First name,Last name," + ",".join(f"Assignment: Lab {n} ({it})" for n in (1, 2) for it in kinds)
+        sheet = f"{head}\nMia,Kurz,-,-,-,,-,-,-,\nIda,Berg\n"
+        _, mia, ida = filled(sheet, REPAIR, "--column", "Lab 1")[0].decode("ascii").splitlines()
+        assert re.fullmatch(rf'Mia,Kurz,-,4,-,"{PREDICT} \(4/5\): torn_state.*not handed in",-,-,-,', mia), mia
+        assert ida.startswith('Ida,Berg,,5,,"Ida Berg/&#60;b&#62;&#233;.pdf'), ida
+        assert "display type Real" in filled(sheet.replace("1 (Real)", "3 (Real)"), "--column", "Lab 1", code=2)
+
+    def test_the_roster_says_whose_folder_it_is(self):
+        fresh({"Ann Lee/a.yaml": WRONG, "Ann Lee/b.yaml": RIGHT, "x/Bo Ek.yaml": WRONG, "x/b.yaml": solution(REPAIR)})
+        write({"Cy Fox.json": signed("Di Wu")})
+        sheet = "First name,Last name,Assignment: Lab (Real)\nAnn,Lee,{}\nBo,Ek,{}\nCy,Fox,{}\nDi,Wu,-\n"
+        result, output = filled(sheet.format(*"---"))
+        assert result.decode() == sheet.format(5, 4, 5) and "another student's name: Di Wu" in output
 
     def test_a_moodle_groups_number_is_not_a_participants(self):
         groups = {"Team 1.1_3": RIGHT, "Team 11_1": WRONG, "RD_9": WRONG, "Other_5": RIGHT, "Old-Fay Oz_6": RIGHT}

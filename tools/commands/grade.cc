@@ -123,10 +123,11 @@ int grade_one_exercise(const GradeCommand& command, const grade::ExerciseFiles& 
 
 // `named` are the exercises or sets that count.
 Result<grade::ClassMarks> mark_layout(const GradeCommand& command, const grade::ClassLayout& layout,
-                                      std::vector<std::string> named) {
+                                      std::vector<std::string> named,
+                                      const grade::GradeSheet* roster = nullptr) {
   named = grade::with_sets_expanded(named);
   std::vector<std::string> folders = command.exercise_folders;
-  grade::ClassOptions options{{}, command.limits, command.jobs, !command.class_folder};
+  grade::ClassOptions options{{}, command.limits, command.jobs, !command.class_folder, roster};
   for (const std::string& it : named) {
     std::error_code ignored;
     if (std::filesystem::exists(it + "/exercise.yaml", ignored)) folders.push_back(it);
@@ -186,7 +187,8 @@ int grade_class(const GradeCommand& command) {
   if (layout->entries.empty()) return refuse("fencepost grade: " + folder + " has no submissions");
   std::vector<std::string> named = command.submissions;
   if (!command.folder.empty()) named.insert(named.begin(), command.folder);
-  const Result<grade::ClassMarks> marks = mark_layout(command, *layout, named);
+  const Result<grade::ClassMarks> marks =
+      mark_layout(command, *layout, named, sheet ? &*sheet : nullptr);
   if (!marks) return refuse_grading("", marks.error());
   if (!sheet) return report_marks(command, *marks, std::nullopt);
   const Result<grade::FilledRoster> roster = grade::fill_roster(*sheet, *marks);

@@ -3,7 +3,7 @@ schedule:
   - A poll
   - A send lose_response
   - A retry
-  - A commit_offsets
 settings:
+  acks: all
   enable.idempotence: true
 lines: [poll, send, commit_offsets]

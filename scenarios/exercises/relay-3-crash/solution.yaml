@@ -5,7 +5,6 @@ schedule:
   - A crash
   - B poll
   - B send
-  - B commit_offsets
 settings:
   enable.idempotence: true
   isolation.level: read_committed

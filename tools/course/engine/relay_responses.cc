@@ -11,18 +11,40 @@ Json relay_move_json(const grade::RelayMove& move) {
   return {{"id", move.id()}, {"actor", move.actor}, {"kind", move.kind}, {"line", move.line}};
 }
 
-Json relay_history_json(const grade::RelayGame& game) {
-  Json history = Json::array();
-  for (const grade::PlayedRelayMove& it : game.played()) {
-    Json move = relay_move_json(it.move);
-    move["outcome"] = it.answer ? it.answer->outcome : "NONE";
-    move["values"] = Json::object();
-    if (it.answer)
-      for (const scenario::Node::Entry& entry : it.answer->values.entries)
-        move["values"][entry.key] = scenario::to_string(entry.value);
-    history.push_back(std::move(move));
+Json played_relay_move_json(const grade::PlayedRelayMove& played) {
+  Json move = relay_move_json(played.move);
+  move["outcome"] = played.traffic.answer.outcome;
+  move["duration_ms"] = to_milliseconds(played.traffic.duration);
+  move["values"] = Json::object();
+  move["records"] = Json::array();
+  for (const scenario::Node::Entry& entry : played.traffic.answer.values.entries) {
+    move["values"][entry.key] = scenario::to_string(entry.value);
+    // A relay's records have different keys, and only the last of its snapshots counts.
+    if (entry.key == "state")
+      for (const scenario::Node::Entry& it : entry.value.entries)
+        move["records"].push_back(it.key + "=" + it.value.text);
+    if (entry.key == "offsets") move["values"]["offset"] = entry.value.entries.at(0).value.text;
   }
-  return history;
+  move["requests"] = Json::array();
+  for (const scenario::Exchange& it : played.traffic.requests) {
+    const char* fate = it.answered ? "answered" : "request_lost";
+    move["requests"].push_back({{"api", std::string(to_string(it.key))},
+                                {"error", to_string(it.error)},
+                                {"fate", it.is_answer_lost ? "response_lost" : fate}});
+  }
+  return move;
+}
+
+Json relay_process_json(const grade::RelayProcess& process) {
+  constexpr std::array state_names{"running", "retrying", "replacing", "aborting",
+                                   "exiting", "idle",     "failed",    "crashed"};
+  Json json = {{"name", process.name()},
+               {"state", state_names.at(static_cast<std::size_t>(process.state()))}};
+  const grade::RelayProcess::Memory& memory = process.memory();
+  if (memory.producer_epoch) json["epoch"] = *memory.producer_epoch;
+  if (memory.generation) json["generation"] = *memory.generation;
+  if (memory.total) json["total"] = *memory.total;
+  return json;
 }
 
 }  // namespace
@@ -47,19 +69,28 @@ Json relay_position_json(const grade::RelayStage& stage, const std::string& subm
   if (!mistakes.empty()) return errors_json(mistakes.list());
   if (const std::optional<std::string> why = grade::why_not_runnable(stage, program))
     return errors_json({{root.place, *why}});
-  grade::RelayGame game(stage, program, grade::fault_in_schedule(stage, schedule));
-  for (const std::string& id : schedule)
-    if (const Result<void> played = game.play(id); !played)
-      return errors_json({{root.place, played.error().text}});
+  grade::RelayGame game(stage, program);
   Json response = errors_json({});
-  response["history"] = relay_history_json(game);
-  response["choices"] = Json::array();
+  for (const char* list : {"history", "choices", "processes"}) response[list] = Json::array();
+  scenario::ClusterState before = scenario::state_of(game.world().cluster());
+  for (const std::string& id : schedule) {
+    if (game.harm()) break;
+    before = scenario::state_of(game.world().cluster());
+    const Result<grade::PlayedRelayMove> played = game.play(id);
+    if (!played) return errors_json({{root.place, played.error().text}});
+    response["history"].push_back(played_relay_move_json(*played));
+  }
   for (const grade::RelayMove& it : game.moves())
     response["choices"].push_back(relay_move_json(it));
-  response["cluster"] =
-      scenario::changes_between({}, scenario::state_of(game.execution().cluster()));
-  const std::optional<scenario::Violation>& violation = game.execution().violation();
-  response["violation"] = violation ? Json(violation->why) : Json();
+  for (const grade::RelayProcess& it : game.processes())
+    response["processes"].push_back(relay_process_json(it));
+  response["cluster"] = scenario::changes_between({}, scenario::state_of(game.world().cluster()));
+  response["cluster_before"] = scenario::changes_between({}, before);
+  response["received"] = game.received();
+  const std::optional<grade::RelayHarm> harm = game.harm();
+  response["harm"] = harm ? Json(text_of(*harm).name) : Json();
+  response["violation"] = harm ? Json(text_of(*harm).message) : Json();
+  response["reaches_goal"] = game.has_reached_goal();
   return response;
 }
 

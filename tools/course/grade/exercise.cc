@@ -140,7 +140,7 @@ class ExerciseParser {
       parse_count(root, "states_max", 10'000'000, exercise_.states_max);
       if (const Node* node = root.find("checked_at_end")) parse_checked_at_end(*node);
     } else if (exercise_.kind == Kind::relay) {
-      keys.insert(keys.end(), {"stage", "faults", "edit", "repair"});
+      keys.insert(keys.end(), {"stage", "faults", "faults_max", "goal", "edit", "repair"});
       parse_relay_stage(root, exercise_.relay, mistakes_);
     }
     mistakes_.check_keys(root, keys, "a " + to_string(exercise_.kind) + " exercise");

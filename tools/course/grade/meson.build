@@ -5,9 +5,11 @@ command_parts_sources += files(
   'playthrough.cc',
   'predict.cc',
   'relay/game.cc',
+  'relay/harm.cc',
   'relay/judge.cc',
+  'relay/process.cc',
   'relay/program.cc',
-  'relay/script.cc',
+  'relay/world.cc',
   'repair.cc',
   'scenario_runs.cc',
   'submitted_text.cc',
@@ -18,6 +20,7 @@ command_parts_sources += files(
 
 # What needs files and processes, and so stays out of the WebAssembly build.
 command_parts_sources += files(
+  'batch/answer_file.cc',
   'batch/class_layout.cc',
   'batch/class_marks.cc',
   'batch/class_report.cc',

@@ -3,9 +3,12 @@
 /** @import { Ask, Attempt, Child, Language, RelayDraft, RelayPosition, RelayProgram, RelayStage } from "./types" */
 import { button, download, element, fill, folded, list, notice } from "./dom.js";
 import { markdown } from "./markdown.js";
-import { relayLines, runnableRelay } from "./relay_code.js";
+import { keepsState, relayLines } from "./relay_code.js";
 import { linePalette, relayListing } from "./relay_listing.js";
-import { relayHarm, relayLogs, relayMoveWords, relayNodes } from "./relay_scene.js";
+import { relayLogs } from "./relay_kafka.js";
+import { runnableRelay } from "./relay_program.js";
+import { relayNodes } from "./relay_scene.js";
+import { relayHarm, relayMoveWords } from "./relay_words.js";
 import { Runner } from "./runner.js";
 import { load, markSolved, save } from "./storage.js";
 
@@ -60,9 +63,8 @@ class RelayBoard {
       this.#head,
       element("div", "c-relay-play", [
         this.#code,
-        element("div", {}, this.#scene, this.#runner.output),
+        element("div", {}, this.#scene, this.#runner.output, this.#logs),
       ]),
-      this.#logs,
       element("div", "c-toolbar", this.#actions, this.#runner.controls),
       folded("The moves so far", this.#history),
     ]);
@@ -95,10 +97,9 @@ class RelayBoard {
     const position = /** @type {RelayPosition} */ (
       /** @type {unknown} */ (response.ok ? response : { ...response, history: [], choices: [] })
     );
-    const before = this.#position;
     this.#schedule = position.history.map((it) => it.id);
     this.#position = position;
-    this.#draw(before);
+    this.#draw();
     return position;
   }
 
@@ -109,11 +110,15 @@ class RelayBoard {
 
   /** @param {RelayPosition} position @returns {Child[]} */
   #outcome(position) {
-    const { errors, violation, choices } = position;
+    const { errors, harm, choices } = position;
     if (errors.length) return [notice("neutral", "This cannot run yet. ", errors[0].message)];
     if (choices.length) return [];
-    if (!violation) return [notice("neutral", "The relay survived. ", "Undo, and try another way.")];
+    if (!harm) return [notice("neutral", "The relay survived. ", "Undo, and try another way.")];
     if (this.#isRepairing) return [notice("bad", relayHarm(position))];
+    if (!position.reaches_goal) {
+      const advice = "That is a bug too, but the task asks for another. Undo, and try again.";
+      return [notice("neutral", `${relayHarm(position)} `, advice)];
+    }
     this.#keep({ schedule: this.#schedule });
     this.#draw();
     const next = button("Now repair it", () => this.#enter(true), "c-primary");
@@ -158,6 +163,11 @@ class RelayBoard {
         this.#draw();
       }),
     );
+    const rewinds = [
+      button("Undo", () => this.#play(this.#schedule.slice(0, -1))),
+      button("Start again", () => this.#play([])),
+    ];
+    for (const [index, it] of rewinds.entries()) it.dataset.control = `rewind ${index}`;
     fill(this.#head, [
       element(
         "span",
@@ -165,6 +175,7 @@ class RelayBoard {
         toggle("1. Break", !this.#isRepairing, () => this.#enter(false)),
         repair,
       ),
+      element("span", "c-moves", rewinds),
       element("span", "c-moves", languages),
       markdown(this.#isRepairing ? this.#stage.repair : this.#attempt.exercise.task),
     ]);
@@ -186,8 +197,8 @@ class RelayBoard {
     check.dataset.control = "check";
     fill(this.#code, [
       relayListing(this.#program, this.#language, this.#position?.choices ?? [], editing),
-      editing && linePalette(this.#program, this.#language, editing),
       editing && check,
+      editing && linePalette(this.#program, this.#language, editing),
     ]);
   }
 
@@ -195,8 +206,6 @@ class RelayBoard {
     const { name } = this.#attempt;
     const { file, text } = runnableRelay(this.#program, this.#language);
     const actions = [
-      button("Undo", () => this.#play(this.#schedule.slice(0, -1))),
-      button("Start again", () => this.#play([])),
       button(`Download ${file}`, () => download(file, text)),
       button("Download submission", () => download(`${name}.yaml`, JSON.stringify(this.#draft))),
     ];
@@ -204,8 +213,7 @@ class RelayBoard {
     fill(this.#actions, actions);
   }
 
-  /** @param {RelayPosition} [before] */
-  #draw(before) {
+  #draw() {
     const focused = document.activeElement;
     const hadFocus = this.node.contains(focused);
     const place = focused?.closest(".c-node")?.getAttribute("aria-label");
@@ -215,9 +223,10 @@ class RelayBoard {
     const position = this.#position;
     if (position) {
       const play = (/** @type {string} */ id) => this.#play([...this.#schedule, id]);
-      const words = position.history.map((it) => relayMoveWords(it, this.#stage));
-      fill(this.#scene, relayNodes(position, this.#stage, play));
-      if (position.cluster) fill(this.#logs, relayLogs(position, before));
+      const output = keepsState(this.#program) ? "state" : "out";
+      const words = position.history.map(relayMoveWords);
+      fill(this.#scene, position.ok && relayNodes(position, output, play));
+      fill(this.#logs, position.ok && relayLogs(position, output));
       fill(this.#history, list("ol", words, "c-history") || "No moves yet.");
     }
     if (hadFocus && !focused?.matches(".c-running *, summary")) this.#refocus(focused, place);

@@ -108,6 +108,10 @@ export interface CodeRow {
   depth: number;
   code: string;
 }
+export interface RelayLine extends Record<Language, string> {
+  slot?: string; // a program has one line of each slot
+  needs?: string[]; // of relayFunctions
+}
 export interface RelayProgram {
   settings: Record<string, string>;
   lines: string[];
@@ -135,23 +139,50 @@ export interface RelayMove {
   kind: string;
   line: string;
 }
+export interface RelayRequest {
+  api: string;
+  error: string;
+  fate: "answered" | "request_lost" | "response_lost";
+}
 export interface PlayedRelayMove extends RelayMove {
-  outcome: string;
+  requests: RelayRequest[];
+  duration_ms: number;
   values: Record<string, string>;
+  records: string[];
+}
+export interface RelayProcess {
+  name: string;
+  state: string;
+  epoch?: number;
+  generation?: number;
+  total?: number;
 }
 export interface RelayBatch {
   base_offset: number;
   state: string;
   records: string[];
 }
+export interface RelayCluster {
+  partitions: Record<
+    string,
+    { batches: RelayBatch[]; last_stable_offset: number; high_watermark: number }
+  >;
+  transactions?: Record<string, { producer_epoch: number }>;
+  groups?: Record<
+    string,
+    { generation: number; offsets: { offset: number; is_pending: boolean }[] }
+  >;
+}
+/** Unless it is `ok`, it has only its errors and no moves. */
 export interface RelayPosition extends Checked {
   history: PlayedRelayMove[];
   choices: RelayMove[];
-  violation?: string | null;
-  cluster?: {
-    partitions: Record<string, { batches: RelayBatch[] }>;
-    groups?: Record<string, { offsets: { offset: number; is_pending: boolean }[] }>;
-  };
+  processes: RelayProcess[];
+  cluster: RelayCluster;
+  cluster_before: RelayCluster;
+  received: string[];
+  harm: string | null;
+  reaches_goal: boolean;
 }
 
 export interface Verdict {

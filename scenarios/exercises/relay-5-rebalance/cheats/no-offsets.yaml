@@ -2,11 +2,11 @@
 stage: 5
 schedule:
   - A init
-  - A subscribe
+  - A join
   - A poll
   - A stall
   - B init
-  - B subscribe
+  - B join
   - B poll
   - B send
   - B send_offsets

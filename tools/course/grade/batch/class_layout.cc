@@ -224,7 +224,17 @@ Result<ClassLayout> layout_of(const HandIn& holder, const std::string& folder, i
 
 Result<ClassLayout> find_students(const HandIn& top) {
   if (!top.entries) return invalid_argument("not a folder or zip archive");
-  return layout_of(top, "", 0);
+  Result<ClassLayout> layout = layout_of(top, "", 0);
+  if (!layout) return layout;
+  std::vector<std::string> names;
+  for (const ClassEntry& it : layout->entries)
+    if (it.hand_in.has_legacy_path) names.push_back(it.hand_in.name);
+  if (!names.empty())
+    layout->notes.push_back(
+        "The zip archive does not give the encoding of these names, so they were read as code page "
+        "850. If they look wrong, unpack it on the computer that made it: " +
+        join(names, ", "));
+  return layout;
 }
 
 }  // namespace fencepost::grade

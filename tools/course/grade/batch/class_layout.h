@@ -16,7 +16,7 @@ struct ClassEntry {
 
 struct ClassLayout {
   std::vector<ClassEntry> entries;
-  std::vector<std::string> notes = {};  // each names a file that was left out
+  std::vector<std::string> notes = {};  // for the lecturer
 };
 
 // Looks inside every folder or zip archive that holds a platform's download. Any other entry is one

@@ -4,6 +4,7 @@
 
 #include "tools/course/grade/batch/class_layout.h"
 #include "tools/course/grade/batch/exercise_matcher.h"
+#include "tools/course/grade/batch/grade_sheet.h"
 #include "tools/course/grade/batch/grading_process.h"
 
 namespace fencepost::grade {
@@ -33,10 +34,10 @@ struct ClassOptions {
   Limits limits;
   std::size_t processes_max = 1;
   bool is_one_hand_in = false;  // its name need not be a student's
+  const GradeSheet* roster = nullptr;
 };
 
-// An error says why it is unclear who is who, names a faulty exercise, or says that no process
-// could be started.
+// An error names a faulty exercise, or says that no process could be started.
 Result<ClassMarks> mark_class(const ClassLayout& layout,
                               const std::vector<NamedExercise>& exercises,
                               const ClassOptions& options);

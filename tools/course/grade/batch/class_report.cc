@@ -4,6 +4,7 @@
 
 #include "protocol/base/terminal_text.h"
 #include "protocol/base/text.h"
+#include "protocol/base/utf8.h"
 #include "tools/course/grade/edit_rules.h"
 #include "tools/scenario/report/timeline/event.h"
 
@@ -63,6 +64,21 @@ std::vector<std::string> student_feedback(const ClassMarks& marks, const Student
   return parts;
 }
 
+// Moodle shows feedback as HTML, and character references are the same in every encoding.
+std::string as_ascii_html(std::string_view text) {
+  std::string html;
+  while (!text.empty()) {
+    const Utf8Character next = utf8_character(text);
+    const std::uint32_t point = next.is_valid ? utf8_code_point(text.substr(0, next.size)) : 0xfffd;
+    if (point >= 0x80 || point == '<' || point == '>' || point == '&')
+      html += "&#" + std::to_string(point) + ";";
+    else
+      html += text.front();
+    text.remove_prefix(next.size);
+  }
+  return html;
+}
+
 // Adds what tells namesakes apart, or the name in the files if the entry's name is another.
 std::string shown_student(const StudentMarks& marks, bool has_namesake) {
   const StudentName& student = marks.student;
@@ -117,6 +133,10 @@ std::string class_csv(const ClassMarks& marks) {
                         csv_list_cell(it.entries));
   }
   return text;
+}
+
+std::string moodle_feedback_cell(const ClassMarks& marks, const StudentMarks& student) {
+  return csv_list_cell({as_ascii_html(join(student_feedback(marks, student), " | "))});
 }
 
 std::string class_text(const ClassMarks& marks) {

@@ -17,6 +17,9 @@ std::string class_csv(const ClassMarks& marks);
 std::string class_text(const ClassMarks& marks);
 Json student_json(const ClassMarks& marks, const StudentMarks& student);
 
+// What the student missed, as a quoted CSV cell.
+std::string moodle_feedback_cell(const ClassMarks& marks, const StudentMarks& student);
+
 // The result of each exercise, for a class of one.
 std::string hand_in_text(const ClassMarks& marks);
 

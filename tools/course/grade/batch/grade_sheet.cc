@@ -12,11 +12,6 @@ namespace fencepost::grade {
 
 namespace {
 
-struct SheetCell {
-  std::string text;  // decoded and trimmed
-  std::size_t begin = 0;
-  std::size_t end = 0;
-};
 using SheetCells = std::vector<SheetCell>;
 
 // RFC 4180, with any line ends. CSV libraries do not say where in the file a cell is.
@@ -82,17 +77,38 @@ std::optional<SheetLayout> layout_of_header(const SheetCells& header) {
 
 Result<std::size_t> mark_column(const SheetCells& header, const SheetLayout& layout,
                                 const std::string& wanted) {
-  const std::vector<std::size_t> found =
+  std::vector<std::size_t> found =
       wanted.empty()
           ? layout.marks
           : columns_matching(header, R"((?:[^:]+: )?)" + RE2::QuoteMeta(submitted_text(wanted)) +
                                          R"((?: \([^()]*\))?)");
+  // Moodle exports an item once for each display type, and once more for its feedback.
+  const bool has_display_types = layout.platform == Platform::none && !found.empty();
+  if (has_display_types)
+    std::erase_if(found, [&](std::size_t it) {
+      return std::ranges::count(layout.marks, it) == 0 && header[it].text.ends_with(')') &&
+             !lower_case(header[it].text).ends_with(lower_case(wanted));
+    });
   if (found.size() == 1) return found.front();
+  if (found.empty() && has_display_types)
+    return invalid_argument("'" + wanted +
+                            "' has no column of points; export the sheet with the display type "
+                            "Real, or give --column the whole heading");
   std::vector<std::string> headings;
   for (std::size_t i = 0; i < header.size(); ++i)
     if (layout.marks.empty() || std::ranges::count(layout.marks, i) != 0)
       headings.push_back("'" + header[i].text + "'");
   return invalid_argument("choose the column for the marks with --column: " + join(headings, ", "));
+}
+
+std::optional<std::size_t> feedback_column(const SheetCells& header, const GradeSheet& sheet) {
+  const std::string item = sheet.column.substr(0, sheet.column.rfind(" ("));
+  for (const std::size_t it : columns_matching(
+           header, sheet.platform == Platform::moodle
+                       ? "feedback comments|feedback als kommentar|feedback par commentaires"
+                       : RE2::QuoteMeta(item) + R"( \(feedback\))"))
+    if (it != sheet.mark_column) return it;
+  return std::nullopt;
 }
 
 std::string cell_text(const SheetCells& row, const std::vector<std::size_t>& columns) {
@@ -117,7 +133,7 @@ Result<std::optional<double>> parse_mark_max(const std::string& text, GradeSheet
 }
 
 Result<void> add_sheet_rows(const std::vector<SheetCells>& rows, std::size_t header,
-                            const SheetLayout& layout, std::size_t column, GradeSheet& sheet) {
+                            const SheetLayout& layout, GradeSheet& sheet) {
   static const RE2 participant(R"((\D*)(\d+)(?:\.0+)?)");
   const auto moodle_column = [&](const char* pattern) {
     return layout.platform == Platform::moodle ? columns_matching(rows[header], pattern)
@@ -137,11 +153,11 @@ Result<void> add_sheet_rows(const std::vector<SheetCells>& rows, std::size_t hea
     const SheetCells& row = rows[i];
     const std::string id = cell_text(row, layout.id), name = cell_text(row, layout.names);
     if (layout.platform == Platform::canvas && id.empty() && sheet.rows.empty() && !name.empty())
-      column_max = cell_text(row, {column});  // the row "Points Possible"
+      column_max = cell_text(row, {sheet.mark_column});  // the row "Points Possible"
     if (layout.id.empty() ? name.empty() : id.empty()) continue;
     if (row.size() > rows[header].size() && !row.back().text.empty())
       return invalid_argument(fmt::format("row {} has more cells than the headings", i + 1));
-    SheetRow student{name.empty() ? id : name, "", cell_text(row, {column}), std::nullopt};
+    SheetRow student{name.empty() ? id : name, "", row};
     if (!id.empty() && !RE2::FullMatch(id, participant, &student.anonymous_name, &student.id))
       return invalid_argument(fmt::format("row {} has '{}' in place of an id", i + 1, id));
     const auto mark_max = parse_mark_max(
@@ -150,9 +166,6 @@ Result<void> add_sheet_rows(const std::vector<SheetCells>& rows, std::size_t hea
     student.group = cell_text(row, group);
     student.is_locked = RE2::FullMatch(cell_text(row, can_change), no);
     student.mark_max = *mark_max;
-    student.mark_begin = column < row.size() ? row[column].begin : row.back().end;
-    student.mark_end = column < row.size() ? row[column].end : row.back().end;
-    student.cells_missing = column < row.size() ? 0 : column + 1 - row.size();
     sheet.rows.push_back(std::move(student));
   }
   if (sheet.rows.empty()) return invalid_argument("the sheet has no students");
@@ -178,9 +191,10 @@ Result<GradeSheet> parse_grade_sheet(std::string bytes, const std::string& colum
       if (!layout) continue;
       const Result<std::size_t> marks = mark_column((*rows)[i], *layout, column);
       if (!marks) return marks.error();
-      GradeSheet sheet{bytes, layout->platform, separator, separator == ';',
-                       (*rows)[i][*marks].text};
-      if (const Result<void> added = add_sheet_rows(*rows, i, *layout, *marks, sheet); !added)
+      GradeSheet sheet{
+          bytes, layout->platform, separator, separator == ';', (*rows)[i][*marks].text, *marks};
+      sheet.feedback_column = feedback_column((*rows)[i], sheet);
+      if (const Result<void> added = add_sheet_rows(*rows, i, *layout, sheet); !added)
         return added.error();
       return sheet;
     }
@@ -188,18 +202,29 @@ Result<GradeSheet> parse_grade_sheet(std::string bytes, const std::string& colum
   return failure;
 }
 
-std::string with_marks(const GradeSheet& sheet, const std::map<std::size_t, double>& marks) {
+std::string SheetRow::value(std::size_t column) const {
+  return column < cells.size() && cells[column].text != "-" ? cells[column].text : "";
+}
+
+std::string with_marks(const GradeSheet& sheet, const std::map<std::size_t, SheetEntry>& entries) {
   std::string bytes;
   std::size_t copied = 0;
-  for (const auto& [index, mark] : marks) {
-    const SheetRow& row = sheet.rows[index];
-    std::string text = fmt::format("{:.2f}", mark);
+  for (const auto& [index, entry] : entries) {
+    const SheetCells& row = sheet.rows[index].cells;
+    std::string text = fmt::format("{:.2f}", entry.mark);
     if (text.ends_with(".00")) text.resize(text.size() - 3);
     if (sheet.has_decimal_comma) std::ranges::replace(text, '.', ',');
     const char* quote = text.find(sheet.separator) == std::string::npos ? "" : "\"";
-    bytes.append(sheet.bytes, copied, row.mark_begin - copied);
-    bytes.append(row.cells_missing, sheet.separator).append(quote).append(text).append(quote);
-    copied = row.mark_end;
+    std::map<std::size_t, std::string> cells{{sheet.mark_column, quote + text + quote}};
+    if (!entry.feedback_cell.empty()) cells[sheet.feedback_column.value()] = entry.feedback_cell;
+    std::size_t last = row.size() - 1;
+    for (const auto& [column, cell] : cells) {
+      const bool is_missing = column > last;
+      bytes.append(sheet.bytes, copied, (is_missing ? row.back().end : row[column].begin) - copied);
+      bytes.append(is_missing ? column - last : 0, sheet.separator).append(cell);
+      copied = is_missing ? row.back().end : row[column].end;
+      last = std::max(last, column);
+    }
   }
   return bytes.append(sheet.bytes, copied);
 }

@@ -10,17 +10,23 @@
 
 namespace fencepost::grade {
 
+struct SheetCell {
+  std::string text;       // decoded and trimmed
+  std::size_t begin = 0;  // in GradeSheet::bytes
+  std::size_t end = 0;
+};
+
 struct SheetRow {
   std::string name;
-  std::string id;  // as in the platform's download; empty if the sheet has none
-  std::string mark;
-  std::optional<double> mark_max;
-  std::size_t mark_begin = 0;  // in GradeSheet::bytes
-  std::size_t mark_end = 0;
-  std::size_t cells_missing = 0;    // a spreadsheet may leave out the empty cells at a row's end
+  std::string id;                // as in the platform's download; empty if the sheet has none
+  std::vector<SheetCell> cells;  // a spreadsheet may leave out the empty cells at a row's end
+  std::optional<double> mark_max = std::nullopt;
   std::string group = {};           // only if Moodle's assignment is handed in by groups
   std::string anonymous_name = {};  // Moodle's "Participant", in the sheet's language
   bool is_locked = false;           // Moodle ignores this row of an upload
+
+  // Returns the cell's text, or "" for Moodle's placeholder "-".
+  [[nodiscard]] std::string value(std::size_t column) const;
 };
 
 struct GradeSheet {
@@ -29,6 +35,8 @@ struct GradeSheet {
   char separator = ',';
   bool has_decimal_comma = false;
   std::string column = {};
+  std::size_t mark_column = 0;
+  std::optional<std::size_t> feedback_column = std::nullopt;
   std::vector<SheetRow> rows = {};  // of the students
 };
 
@@ -36,7 +44,12 @@ struct GradeSheet {
 // says what is wrong with the file, or lists the possible columns.
 Result<GradeSheet> parse_grade_sheet(std::string bytes, const std::string& column);
 
-// Returns the file with these marks, by index of GradeSheet::rows, rounded to two decimals.
-std::string with_marks(const GradeSheet& sheet, const std::map<std::size_t, double>& marks);
+struct SheetEntry {
+  double mark = 0;
+  std::string feedback_cell = {};  // quoted; if empty, the sheet's cell stays
+};
+
+// Returns the file with these entries, by index of GradeSheet::rows. Marks get two decimals.
+std::string with_marks(const GradeSheet& sheet, const std::map<std::size_t, SheetEntry>& entries);
 
 }  // namespace fencepost::grade

@@ -155,6 +155,8 @@ HandIn member_entry(const ListedArchive& zip, const std::string& name, const Zip
                  reader.add_members(zip.archive, own, "");
                  return reader.take();
                }};
+  entry.has_legacy_path = std::ranges::any_of(
+      own, [&zip](const auto& it) { return zip.archive.has_legacy_path(it.second); });
   if (!entry.is_folder) {
     if (has_zip_extension(name))
       entry.entries = [zip, index = own.begin()->second] { return list_inner_archive(zip, index); };

@@ -24,7 +24,8 @@ struct HandIn {
   std::function<std::vector<HandedInFile>()> read;
   // Lists a folder or zip archive, in the order of the names. It is empty for any other file.
   std::function<Result<std::vector<HandIn>>()> entries = {};
-  bool is_repository = false;  // it has a .git or .github folder
+  bool is_repository = false;    // it has a .git or .github folder
+  bool has_legacy_path = false;  // its zip archive does not name the encoding of a path in it
 };
 
 // Returns true if a part of the path is something that an operating system or Git leaves behind.

@@ -1,10 +1,6 @@
 #include "tools/course/grade/batch/identity.h"
 
-#include <fmt/format.h>
-#include <re2/re2.h>
-
 #include <algorithm>
-#include <optional>
 
 #include "protocol/base/text.h"
 
@@ -12,335 +8,220 @@ namespace fencepost::grade {
 
 namespace {
 
-std::string place_of_entry(const IdentityEvidence& it) {
-  return "'" + it.folder + it.entry + "'";
+// The same for "Lee, Ann", "ann_lee" and "Ann Lee".
+std::string person_key(const std::string& name) {
+  std::vector<std::string> words = name_words(name);
+  std::ranges::sort(words);
+  return words.empty() ? name : join(words, " ");
 }
 
-// Without what a browser or file manager adds to a second copy.
-std::string original_name(std::string name) {
-  static const RE2 copy(R"((?i)\.fencepost| ?\(\d+\)|[ -]+(copy|kopie)( \d+)?$)");
-  RE2::GlobalReplace(&name, copy, "");
-  return name;
+bool has_answers(const AnswerFile& file) {
+  return !file.answers.empty();
 }
 
-// Students name their work with these words. Some count only before a number, as in v2 or q1.
-bool is_word_for_work(const std::string& word) {
-  static const RE2 plain(
-      "(?:part|teil|task|exercise|aufgabe|question|answer|solution|losung|starter|submission|lab|"
-      "homework|assignment|hw|week|chapter|stage|relay|predict|prediction|break|repair|version|"
-      "draft|final|fixed|mine|first|second|copy|fencepost|kafka|yaml|yml|zip)s?\\d{0,2}");
-  static const RE2 numbered(R"((?:v|q|p|pt|ex)\d\d?)");
-  return RE2::FullMatch(word, plain) || RE2::FullMatch(word, numbered);
-}
-
-// The words of a name that may be a person's: of "ann-part-2", only "ann".
-std::vector<std::string> personal_words(const std::string& name,
-                                        const std::vector<std::string>& exercise_names) {
-  static const RE2 counter(R"(\d\d?)");
-  const std::string exercise_words = "-" + join(exercise_names, "-") + "-";
-  std::vector<std::string> words;
-  bool follows_work = false;
-  for (const std::string& it : name_words(name)) {
-    const bool is_work =
-        is_word_for_work(it) ||
-        (it.size() > 3 && exercise_words.find("-" + it + "-") != std::string::npos);
-    if (!is_work && !(follows_work && RE2::FullMatch(it, counter))) words.push_back(it);
-    follows_work = is_work;
-  }
-  return words;
-}
-
-bool is_name_of_group(const std::string& name) {
-  static const RE2 group(
-      R"((?i)(?:^|[^\pL])(?:mon|tues?|wed|thur?s?|fri|(?:mon|tues|wednes|thurs|fri|satur|sun)day|)"
-      R"((?:mon|diens|donners|frei)tag|mittwoch|morning|afternoon|evening|late|e?mails?|sec|)"
-      R"(section|class|cohort|group|gruppe|team|tutor|tutorial|ta|room|session|submissions?))"
-      R"((?:$|[^\pL])|^.$|^\d\d?[-:.h]\d\d$)");
-  return RE2::PartialMatch(name, group);
-}
-
-// How much the name of a file or subfolder looks like a person's.
-enum class Likeness { any_word, one_sign, full_name };
-
-std::set<std::string> names_in_path(const IdentityEvidence& it, const std::string& path,
-                                    const std::vector<std::string>& exercise_names,
-                                    Likeness least) {
-  static const RE2 capital(R"(^\p{Lu})");
-  static const RE2 no_name(R"([a-z]?\d{0,3})");
-  const std::vector<std::string> own = name_words(it.student.name), parts = split_at(path, '/');
-  std::set<std::string> names;
-  for (std::size_t i = 1; i < parts.size(); ++i) {
-    const bool is_folder = i + 1 < parts.size();
-    std::vector<std::string> words =
-        personal_words(student_name(parts[i], is_folder).name, exercise_names);
-    std::erase_if(words, [&own](const std::string& word) {
-      return RE2::FullMatch(word, no_name) || std::ranges::count(own, word) != 0;
-    });
-    const bool has_capital = RE2::PartialMatch(parts[i], capital), has_two = words.size() > 1;
-    const bool is_exercise = std::ranges::any_of(exercise_names, [&](const std::string& name) {
-      return name_words(student_name(parts[i], is_folder).name) == name_words(name);
-    });
-    Likeness likeness = Likeness::any_word;
-    if (has_capital || has_two || is_folder) likeness = Likeness::one_sign;
-    if (has_capital && has_two) likeness = Likeness::full_name;
-    if (likeness >= least && !is_exercise) names.insert(words.begin(), words.end());
-  }
-  return names;
-}
-
-// Finds two answers in one entry whose paths each have a name that the other lacks.
-std::optional<std::string> differently_named_answers(const IdentityEvidence& it,
-                                                     const std::vector<std::string>& exercise_names,
-                                                     Likeness least) {
-  const auto is_own = [&it](const std::string& name) {
-    return may_be_same_person(name, it.student.name);
+// True if every answer carries one name, or if a file carries the name of its entry.
+bool is_signed_by_one(const StudentFiles& it) {
+  const std::set<std::string> names = it.signatures();
+  const auto is_signer = [&names](const std::string& name) {
+    return !names.empty() && person_key(name) == person_key(*names.begin());
   };
-  if (it.student.platform != Platform::none || !it.has_unsigned_answer ||
-      std::ranges::any_of(it.signatures, is_own))
+  return std::ranges::all_of(names, is_signer) &&
+         (is_signer(it.student.name) || std::ranges::none_of(it.files, [](const AnswerFile& file) {
+            return has_answers(file) && file.signature.empty();
+          }));
+}
+
+std::optional<std::string> repeated_answer(const std::vector<AnswerFile>& files) {
+  std::map<std::string, std::string> paths;
+  for (const AnswerFile& file : files)
+    for (const auto& [exercise, text] : file.answers)
+      if (const auto [first, is_new] = paths.emplace(exercise, file.path); !is_new)
+        return "'" + first->second + "' and '" + file.path + "' both answer " + exercise;
+  return std::nullopt;
+}
+
+// One candidate for each entry of the innermost folder that holds all the files.
+std::vector<StudentFiles> parts_of(const StudentFiles& whole) {
+  std::string common = whole.files.front().path;
+  for (const AnswerFile& it : whole.files)
+    common.erase(std::ranges::mismatch(common, it.path).in1, common.end());
+  const std::size_t start = common.rfind('/') + 1;
+  std::vector<StudentFiles> parts;
+  std::map<std::string, std::size_t> folders;
+  for (const AnswerFile& file : whole.files) {
+    const std::string path = file.path.substr(0, file.path.find('/', start));
+    const std::size_t index =
+        path == file.path ? parts.size() : folders.emplace(path, parts.size()).first->second;
+    if (index == parts.size())
+      parts.push_back({student_name(path.substr(start), false), {path}, {}});
+    parts[index].files.push_back(file);
+  }
+  return parts;
+}
+
+class StudentIdentifier {
+ public:
+  StudentIdentifier(const std::vector<StudentFiles>& candidates, const GradeSheet* roster)
+      : roster_(roster) {
+    for (const StudentFiles& it : candidates)
+      if (it.student.platform == Platform::canvas)
+        canvas_names_[it.student.id].insert(it.student.name);
+    if (roster == nullptr) return;
+    for (const SheetRow& row : roster->rows) {
+      for (const std::string& key : name_keys(row.name)) enrolled_by_name_[key] = row.name;
+      // A Moodle group's number is not a participant's.
+      if (row.group.empty()) enrolled_by_id_[row.id] = row.name;
+    }
+  }
+
+  void add(StudentFiles candidate) {
+    const std::optional<std::string> why = why_separate(candidate);
+    if (!why) return rows_.push_back(std::move(candidate));
+    for (StudentFiles& part : parts_of(candidate)) {
+      part.warnings = {"'" + part.entries.front() + "' is marked separately, because " + *why};
+      add(std::move(part));
+    }
+  }
+
+  std::vector<StudentFiles> finish() {
+    join_signed_parts();
+    for (StudentFiles& it : rows_)
+      if (!has_platform_id(it.student) && !enrolled_name(it.student) && !is_signed_by_one(it))
+        it.warnings.emplace_back(
+            std::ranges::count_if(it.files, has_answers) > 1
+                ? "no platform, roster or name in the files shows that they are one student's"
+                : "no platform, roster or name in the file shows whose work this is");
+    warn_of_shared_names();
+    return std::move(rows_);
+  }
+
+ private:
+  // The rows that carry a name, by its keys.
+  using RowsByName = std::map<std::string, std::set<std::size_t>>;
+
+  [[nodiscard]] std::optional<std::string> enrolled_name(const StudentName& student) const {
+    const bool has_id =
+        roster_ != nullptr && !student.id.empty() && student.platform == roster_->platform;
+    const auto& names = has_id ? enrolled_by_id_ : enrolled_by_name_;
+    const auto found = names.find(has_id ? student.id : join(name_words(student.name), ""));
+    return found == names.end() ? std::nullopt : std::optional(found->second);
+  }
+
+  // Anybody can name a file WORD_NUMBER_NUMBER_REST. Canvas gives each student another number.
+  [[nodiscard]] bool has_platform_id(const StudentName& student) const {
+    if (student.platform != Platform::canvas) return student.platform != Platform::none;
+    if (roster_ != nullptr && roster_->platform == Platform::canvas && student.name != "anon")
+      return enrolled_name(student).has_value();
+    return canvas_names_.size() > 1 && canvas_names_.at(student.id).size() == 1;
+  }
+
+  [[nodiscard]] std::optional<std::string> why_separate(const StudentFiles& it) const {
+    const Platform platform = it.student.platform;
+    if (it.files.size() < 2 || enrolled_name(it.student) || is_signed_by_one(it))
+      return std::nullopt;
+    if (platform == Platform::canvas && it.entries.size() > 1)
+      return has_platform_id(it.student)
+                 ? why_several_students(it)
+                 : "no roster shows that " + it.student.id + " is a student's id in Canvas";
+    if (platform != Platform::none) return std::nullopt;
+    if (roster_ != nullptr)
+      for (const StudentFiles& part : parts_of(it))
+        if (const auto name = enrolled_name(part.student)) return *name + " is in the roster";
+    return why_several_students(it);
+  }
+
+  // Namesakes and copies would answer the same exercises, unlike the parts of one student's work.
+  void join_signed_parts() {
+    std::map<std::string, std::vector<std::size_t>> by_signature;
+    for (std::size_t i = 0; i < rows_.size(); ++i)
+      if (const StudentFiles& it = rows_[i]; it.student.id.empty() && !it.signatures().empty() &&
+                                             is_signed_by_one(it) && !signed_classmate(it))
+        by_signature[person_key(*it.signatures().begin())].push_back(i);
+    for (const auto& [key, parts] : by_signature) {
+      StudentFiles whole{{*rows_[parts.front()].signatures().begin()}, {}, {}};
+      for (const std::size_t i : parts) {
+        whole.entries.push_back(rows_[i].entries.front());
+        whole.files.insert(whole.files.end(), rows_[i].files.begin(), rows_[i].files.end());
+      }
+      if (parts.size() == 1 || repeated_answer(whole.files)) continue;
+      whole.warnings = {"joined by the name in their files: " + join(whole.entries, ", ")};
+      for (const std::size_t i : parts) rows_[i].entries.clear();
+      rows_[parts.front()] = std::move(whole);
+    }
+    std::erase_if(rows_, [](const StudentFiles& it) { return it.entries.empty(); });
+  }
+
+  // A name in the files of an enrolled student that is another one's in the roster.
+  [[nodiscard]] std::optional<std::string> signed_classmate(const StudentFiles& it) const {
+    if (const std::optional<std::string> own = enrolled_name(it.student))
+      for (const std::string& name : it.signatures())
+        if (enrolled_name({name}).value_or(*own) != *own) return name;
     return std::nullopt;
-  std::set<std::string> most;
-  std::string path_of_most;
-  for (const auto& [exercise, paths] : it.answer_paths)
-    for (const std::string& path : paths) {
-      std::set<std::string> names = names_in_path(it, path, exercise_names, least);
-      if (std::ranges::includes(most, names)) continue;
-      if (!std::ranges::includes(names, most))
-        return fmt::format("'{}' and '{}' may be named after two people", path_of_most, path);
-      most = std::move(names);
-      path_of_most = path;
+  }
+
+  [[nodiscard]] const StudentFiles* other_row(const RowsByName& index, const std::string& name,
+                                              const StudentFiles& own) const {
+    for (const std::string& key : name_keys(name))
+      if (const auto found = index.find(key); found != index.end())
+        for (const std::size_t i : found->second)
+          if (&rows_[i] != &own) return &rows_[i];
+    return nullptr;
+  }
+
+  // Logins and anonymous ids have no name to compare, but a copied file repeats its signature.
+  void warn_of_shared_names() {
+    RowsByName named, signed_with;
+    for (std::size_t i = 0; i < rows_.size(); ++i) {
+      for (const std::string& key : name_keys(rows_[i].student.name)) named[key].insert(i);
+      for (const std::string& name : rows_[i].signatures())
+        for (const std::string& key : name_keys(name)) signed_with[key].insert(i);
     }
-  return std::nullopt;
-}
-
-// The less an entry's own name is like a person's, the less it takes to doubt it.
-Likeness likeness_that_stops(const IdentityEvidence& it) {
-  if (is_name_of_group(it.student.name)) return Likeness::any_word;
-  return personal_words(it.student.name, {}).size() > 1 ? Likeness::full_name : Likeness::one_sign;
-}
-
-std::optional<std::string> conflicting_signatures(const IdentityEvidence& it) {
-  for (const std::string& signature : it.signatures)
-    if (may_be_same_person(signature, it.student.name)) return std::nullopt;
-  for (const std::string& signature : it.signatures)
-    if (!may_be_same_person(signature, *it.signatures.begin()))
-      return "its files are signed " + *it.signatures.begin() + " and " + signature;
-  return std::nullopt;
-}
-
-// One student's drafts usually lie side by side, and are few or have related names.
-bool look_like_several_students(const std::vector<std::string>& paths, bool is_likely_a_class) {
-  static const RE2 capital(R"(^\p{Lu})");
-  std::set<std::string> folders, stems, capitalized;
-  for (const std::string& path : paths) {
-    const std::size_t start = path.rfind('/') + 1;
-    const std::string stem = original_name(student_name(path.substr(start), false).name);
-    folders.insert(path.substr(0, start));
-    stems.insert(stem);
-    if (RE2::PartialMatch(stem, capital)) capitalized.insert(name_words(stem).front());
-  }
-  return folders.size() > 1 || capitalized.size() > 1 ||
-         stems.size() > (is_likely_a_class ? 1U : 2U);
-}
-
-std::optional<std::string> why_several(const IdentityEvidence& it, bool is_alone) {
-  static const RE2 collection(R"((?i)\b(late|submissions?|e?mails?|group|section|class|lab)\b)");
-  // Canvas's names are the only ones that a student's own file could have by chance.
-  static const RE2 team("(?i)group|team|gruppe");
-  if (it.student.platform == Platform::none ||
-      (it.student.platform == Platform::canvas && !RE2::PartialMatch(it.student.name, team)))
-    if (std::optional<std::string> why = conflicting_signatures(it)) return why;
-  if (it.student.platform != Platform::none || !it.signatures.empty()) return std::nullopt;
-  for (const auto& [exercise, paths] : it.answer_paths) {
-    const bool is_likely_a_class = is_alone || may_be_same_person(it.student.name, exercise) ||
-                                   RE2::PartialMatch(it.student.name, collection);
-    if (look_like_several_students(paths, is_likely_a_class))
-      return fmt::format("'{}' and '{}' both answer {}", paths.front(), paths.back(), exercise);
-  }
-  return std::nullopt;
-}
-
-// Unsigned answers to different exercises show nothing, so the folder's name must show one student.
-std::optional<std::string> why_nobodys_folder(const IdentityEvidence& it) {
-  static const RE2 impersonal(
-      R"((?i)(?:(?:late|submissions?|e?mails?|section|class|lab)[\d ._-]*)+)");
-  if (it.student.platform != Platform::none || !it.signatures.empty() ||
-      !RE2::FullMatch(it.student.name, impersonal))
-    return std::nullopt;
-  std::set<std::string> files;
-  for (const auto& [exercise, paths] : it.answer_paths) files.insert(paths.begin(), paths.end());
-  if (files.size() < 2) return std::nullopt;
-  return fmt::format("it has no student's name, and holds '{}' and '{}'", *files.begin(),
-                     *files.rbegin());
-}
-
-// "Ann-three-restarts (1)" is a file of Ann's.
-std::string name_without_exercise(const IdentityEvidence& it,
-                                  const std::vector<std::string>& exercise_names) {
-  if (it.student.platform != Platform::none || !it.is_single_file) return it.student.name;
-  const std::string stem = student_name(original_name(it.entry), false).name;
-  std::string words = " " + join(name_words(original_name(stem)), " ") + " ";
-  for (const std::string& exercise : exercise_names) {
-    const std::string part = " " + join(name_words(exercise), " ") + " ";
-    if (const std::size_t at = words.find(part); at != std::string::npos) {
-      words.replace(at, part.size(), " ");
-      return std::string(trimmed(words));
+    for (StudentFiles& it : rows_) {
+      if (const StudentFiles* other = other_row(named, it.student.name, it);
+          other != nullptr && (it.student.id.empty() || it.folder != other->folder))
+        it.warnings.push_back("'" + other->entries.front() + "' has the same name, in its own row");
+      const std::string own = enrolled_name(it.student).value_or(it.student.name);
+      const std::optional<std::string> classmate = signed_classmate(it);
+      for (const std::string& name : it.signatures()) {
+        const bool is_own = may_be_same_person(name, own) && name != classmate;
+        if (is_own && !it.student.id.empty()) continue;
+        if (name == classmate || (!is_own && other_row(named, name, it) != nullptr))
+          it.warnings.push_back("the files carry another student's name: " + name);
+        else if (const StudentFiles* other = other_row(signed_with, name, it))
+          it.warnings.push_back("'" + other->entries.front() + "' is also signed " + name);
+      }
     }
   }
-  return words.size() > 2 ? words : it.student.name;
-}
 
-// "ann-part1" and "ann-final" are Ann's too.
-std::string name_without_work(const IdentityEvidence& it, const std::string& name,
-                              const std::vector<std::string>& exercise_names) {
-  if (it.student.platform != Platform::none) return name;
-  const std::string rest = join(
-      it.is_single_file ? personal_words(name, exercise_names) : personal_words(name, {}), " ");
-  return rest.size() > 1 ? rest : name;
-}
-
-// A platform's ids tell namesakes apart, but Moodle numbers each assignment's participants anew.
-bool are_known_to_differ(const IdentityEvidence& one, const IdentityEvidence& other) {
-  return one.student.platform != Platform::none && one.student.platform == other.student.platform &&
-         (one.folder == other.folder || one.student.platform != Platform::moodle);
-}
-
-std::string same_person_doubt(const IdentityEvidence& one, const IdentityEvidence& other) {
-  const bool has_platform =
-      one.student.platform != Platform::none || other.student.platform != Platform::none;
-  return fmt::format(
-      "{} and {} carry the same name. If they are one student's, {}. If not, {}.",
-      place_of_entry(one), place_of_entry(other),
-      has_platform ? "start both names as the platform does, with the same id"
-                   : "put them into one folder",
-      one.student.platform != Platform::none && other.student.platform != Platform::none
-          ? "mark the downloads separately"
-          : "use folders with different names");
-}
-
-// The name in a single file counts too, because nobody has put that file into a student's folder.
-void add_split_doubts(const std::vector<IdentityEvidence>& students,
-                      const std::vector<std::string>& names, std::vector<std::string>& doubts) {
-  // By key, the first student of each download: the others there are known to differ from it.
-  using Index = std::map<std::string, std::vector<std::size_t>>;
-  Index by_name, by_signature;
-  const auto add = [&students](Index& index, const std::string& name, std::size_t i) {
-    for (const std::string& key : name_keys(name)) {
-      std::vector<std::size_t>& known = index[key];
-      if (known.empty() || !are_known_to_differ(students[known.back()], students[i]))
-        known.push_back(i);
-    }
-  };
-  for (std::size_t i = 0; i < students.size(); ++i) {
-    add(by_name, names[i], i);
-    for (const std::string& signature : students[i].signatures) add(by_signature, signature, i);
-  }
-  std::set<std::pair<std::size_t, std::size_t>> pairs;
-  const auto look_up = [&](Index& index, const std::string& name, std::size_t i) {
-    const std::vector<std::size_t>& known = index[join(name_words(name), "")];
-    const auto other = std::ranges::find_if(known, [&](std::size_t it) {
-      return it != i && !are_known_to_differ(students[it], students[i]);
-    });
-    if (other != known.end()) pairs.emplace(std::min(i, *other), std::max(i, *other));
-  };
-  for (std::size_t i = 0; i < students.size(); ++i) {
-    look_up(by_name, names[i], i);
-    if (students[i].student.platform != Platform::none || !students[i].is_single_file) continue;
-    look_up(by_signature, names[i], i);
-    for (const std::string& signature : students[i].signatures) {
-      look_up(by_name, signature, i);
-      look_up(by_signature, signature, i);
-    }
-  }
-  for (const auto& [one, other] : pairs)
-    doubts.push_back(same_person_doubt(students[one], students[other]));
-}
-
-// ann1 and ann2 can be two logins, but two students would answer some of the same exercises.
-void add_numbered_file_doubts(const std::vector<IdentityEvidence>& students,
-                              const std::vector<std::string>& names,
-                              std::vector<std::string>& doubts) {
-  static const RE2 numbered(R"((?:\d\d? )?(\D{2,}?)(?: ?\d\d?| [a-z])?)");
-  static const RE2 nobody("student|user|participant|group|team");
-  std::map<std::string, std::vector<std::size_t>> by_stem;
-  for (std::size_t i = 0; i < students.size(); ++i)
-    if (std::string stem; students[i].student.platform == Platform::none &&
-                          students[i].is_single_file && students[i].has_unsigned_answer &&
-                          RE2::FullMatch(names[i], numbered, &stem) &&
-                          !RE2::FullMatch(stem, nobody))
-      by_stem[stem].push_back(i);
-  for (const auto& [stem, own] : by_stem) {
-    std::set<std::string> answered;
-    bool overlaps = false;
-    for (const std::size_t i : own)
-      for (const auto& [exercise, paths] : students[i].answer_paths)
-        if (!answered.insert(exercise).second) overlaps = true;
-    if (!overlaps && names[own.front()] != names[own.back()])
-      doubts.push_back(same_person_doubt(students[own.front()], students[own.back()]));
-  }
-}
-
-// A zip archive with one folder holds a class, or one student's files.
-bool may_be_one_students_folder(const std::vector<IdentityEvidence>& students) {
-  std::set<std::string> answered;
-  for (const IdentityEvidence& it : students) {
-    if (it.folder.empty() || it.student.platform != Platform::none || !it.is_single_file ||
-        !it.signatures.empty())
-      return false;
-    for (const auto& [exercise, paths] : it.answer_paths)
-      if (!answered.insert(exercise).second) return false;
-  }
-  return answered.size() > 1;
-}
+  const GradeSheet* roster_;
+  std::map<std::string, std::set<std::string>> canvas_names_;  // by id
+  std::map<std::string, std::string> enrolled_by_name_, enrolled_by_id_;
+  std::vector<StudentFiles> rows_;
+};
 
 }  // namespace
 
-std::vector<std::string> doubts_about_class(const std::vector<IdentityEvidence>& students,
-                                            const std::vector<std::string>& exercise_names) {
-  std::vector<std::string> doubts, names;
-  for (const IdentityEvidence& it : students) {
-    std::optional<std::string> why = why_several(it, students.size() == 1);
-    if (!why) why = why_nobodys_folder(it);
-    if (why)
-      doubts.push_back(fmt::format(
-          "{} may hold several students: {}. Give each student an entry at the top of the class, "
-          "or remove the files that should not count.",
-          place_of_entry(it), *why));
-    else if (const auto named =
-                 differently_named_answers(it, exercise_names, likeness_that_stops(it)))
-      doubts.push_back(fmt::format(
-          "{} may hold several students: {}. If so, give each student an entry at the top of the "
-          "class. If not, add the line 'name: {}' to one of these files.",
-          place_of_entry(it), *named, it.student.name));
-    names.push_back(
-        name_without_work(it, name_without_exercise(it, exercise_names), exercise_names));
-    if (names.back().empty())
-      doubts.push_back(
-          place_of_entry(it) +
-          " is named after an exercise. Put it into a folder with its student's name.");
-  }
-  add_split_doubts(students, names, doubts);
-  add_numbered_file_doubts(students, names, doubts);
-  if (may_be_one_students_folder(students))
-    doubts.push_back("'" + students.front().folder +
-                     "' may be one student's, because each file answers another exercise. Mark it "
-                     "without --class, or unpack it and name that folder with --class.");
-  return doubts;
+std::set<std::string> StudentFiles::signatures() const {
+  std::set<std::string> names;
+  for (const AnswerFile& it : files)
+    if (!it.signature.empty()) names.insert(it.signature);
+  return names;
 }
 
-std::optional<std::string> slight_doubt(const IdentityEvidence& student,
-                                        const std::vector<std::string>& exercise_names) {
-  const bool has_full_name = likeness_that_stops(student) == Likeness::full_name;
-  const std::optional<std::string> why = differently_named_answers(
-      student, exercise_names, has_full_name ? Likeness::one_sign : Likeness::any_word);
-  if (!why) return std::nullopt;
-  return "marked as one student, although " + *why;
+std::optional<std::string> why_several_students(const StudentFiles& candidate) {
+  if (is_signed_by_one(candidate)) return std::nullopt;
+  const std::set<std::string> names = candidate.signatures();
+  for (const std::string& name : names)
+    if (person_key(name) != person_key(*names.begin()))
+      return "the files are signed " + *names.begin() + " and " + name;
+  return repeated_answer(candidate.files);
 }
 
-std::vector<std::string> doubts_about_one(const IdentityEvidence& student) {
-  const std::optional<std::string> why = why_several(student, true);
-  if (!why) return {};
-  return {fmt::format("{} may hold several students: {}. Mark a class with --class.",
-                      place_of_entry(student), *why)};
+std::vector<StudentFiles> identify_students(std::vector<StudentFiles> candidates,
+                                            const GradeSheet* roster) {
+  StudentIdentifier identifier(candidates, roster);
+  for (StudentFiles& it : candidates) identifier.add(std::move(it));
+  return identifier.finish();
 }
 
 }  // namespace fencepost::grade

@@ -1,31 +1,30 @@
-// Checks the students that the layout gave against what their files say. A wrong merge gives one
-// student the marks of another, and a wrong split loses marks, so every doubt stops the marking.
+// Decides which files are one student's. A wrong merge gives one student the marks of another, so
+// only a platform's layout, the roster and the names in the files count as evidence. The words in a
+// file's name never do.
 #pragma once
 
-#include <map>
-#include <optional>
-#include <set>
-
-#include "tools/course/grade/batch/student_name.h"
+#include "tools/course/grade/batch/answer_file.h"
+#include "tools/course/grade/batch/grade_sheet.h"
 
 namespace fencepost::grade {
 
-struct IdentityEvidence {
+// The files behind one row of the marks.
+struct StudentFiles {
   StudentName student;
-  std::string folder;  // that holds the student's first entry
-  std::string entry;
-  bool is_single_file = false;
-  std::set<std::string> signatures = {};                              // the names in the files
-  std::map<std::string, std::vector<std::string>> answer_paths = {};  // by exercise
-  bool has_unsigned_answer = false;
+  std::vector<std::string> entries;
+  std::vector<AnswerFile> files;
+  std::string folder = {};                 // that holds the first entry
+  std::vector<std::string> warnings = {};  // for the lecturer
+
+  [[nodiscard]] std::set<std::string> signatures() const;
 };
 
-// Each doubt names the entries, the reason, and what the lecturer can do about it.
-std::vector<std::string> doubts_about_class(const std::vector<IdentityEvidence>& students,
-                                            const std::vector<std::string>& exercise_names);
-// Names two files that may be two students', although too little speaks for it to stop the marking.
-std::optional<std::string> slight_doubt(const IdentityEvidence& student,
-                                        const std::vector<std::string>& exercise_names);
-std::vector<std::string> doubts_about_one(const IdentityEvidence& student);
+// Says why the files may be from several students.
+std::optional<std::string> why_several_students(const StudentFiles& candidate);
+
+// `candidates` has an item for each id of a platform and for each other entry. Every file ends up
+// in one row. `roster` may be null.
+std::vector<StudentFiles> identify_students(std::vector<StudentFiles> candidates,
+                                            const GradeSheet* roster);
 
 }  // namespace fencepost::grade

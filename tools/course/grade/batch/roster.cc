@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "protocol/base/text.h"
+#include "tools/course/grade/batch/class_report.h"
 
 namespace fencepost::grade {
 
@@ -117,7 +118,7 @@ class RosterFiller {
       });
     if (!has_id)
       for (const std::string& signature : student.signatures)
-        if (rows.empty() || name.platform == Platform::none) rows.merge(rows_named(signature));
+        if (rows_named(name.name).empty()) rows.merge(rows_named(signature));
     if (rows.empty()) return notes_.push_back("Not in the sheet: " + entry);
     const std::size_t row = *rows.begin();
     const std::string& row_name = sheet_.rows[row].name;
@@ -159,18 +160,23 @@ class RosterFiller {
     const auto total_max = static_cast<double>(marks_.total_max());
     const double mark_max = row.mark_max.value_or(total_max);
     if (mark_max != total_max) scales_.insert(mark_max);
-    entered_[index] = static_cast<double>(student.total()) * mark_max / total_max;
+    entered_[index].mark = static_cast<double>(student.total()) * mark_max / total_max;
     if (row.is_locked)
       notes_.push_back("Locked in Moodle, which will ignore the mark: " + row.name);
-    if (!row.mark.empty() && row.mark != "-")
-      notes_.push_back(fmt::format("Replaced the mark {} of {}", row.mark, row.name));
+    if (const std::string old = row.value(sheet_.mark_column); !old.empty())
+      notes_.push_back(fmt::format("Replaced the mark {} of {}", old, row.name));
+    if (!sheet_.feedback_column) return;
+    if (row.value(*sheet_.feedback_column).empty())
+      entered_[index].feedback_cell = moodle_feedback_cell(marks_, student);
+    else
+      notes_.push_back("Kept the feedback that the sheet already has for " + row.name);
   }
 
   const GradeSheet& sheet_;
   const ClassMarks& marks_;
   std::map<std::string, std::set<std::size_t>> by_id_, by_name_, by_group_;
   std::map<std::size_t, const StudentMarks*> owners_;  // by row
-  std::map<std::size_t, double> entered_;
+  std::map<std::size_t, SheetEntry> entered_;
   std::set<double> scales_;
   std::vector<std::string> doubts_, notes_;
   bool may_have_groups_ = false;

@@ -5,6 +5,9 @@
 #include <algorithm>
 #include <array>
 
+#include "client/text/text_file.h"
+#include "protocol/base/utf8.h"
+
 namespace fencepost::grade {
 
 namespace {
@@ -23,6 +26,26 @@ Result<zip_t*> open_zip_source(zip_source_t* source, zip_error_t& error) {
   Result<zip_t*> result = archive != nullptr ? Result<zip_t*>(archive) : zip_failure(&error);
   zip_error_fini(&error);
   return result;
+}
+
+std::string_view raw_zip_path(zip_t* archive, std::size_t index) {
+  const char* name = zip_get_name(archive, index, ZIP_FL_ENC_RAW);
+  return name == nullptr ? "?" : name;
+}
+
+// Windows writes names in its OEM code page without saying which. 850 is that of western Europe,
+// and has all the Latin letters of the American 437 in the same places.
+std::string from_code_page_850(std::string_view bytes) {
+  constexpr std::u16string_view upper_half =
+      u"ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×ƒáíóúñÑªº¿®¬½¼¡«»░▒▓│┤ÁÂÀ©╣║╗╝¢¥┐"
+      u"└┴┬├─┼ãÃ╚╔╩╦╠═╬¤ðÐÊËÈıÍÎÏ┘┌█▄¦Ì▀ÓßÔÒõÕµþÞÚÛÙýÝ¯´\u00ad±‗¾¶§÷¸°¨·¹³²■\u00a0";
+  static_assert(upper_half.size() == 0x80);
+  std::string text;
+  for (const char it : bytes) {
+    const auto byte = static_cast<unsigned char>(it);
+    client::append_utf8(text, byte < 0x80 ? byte : upper_half[byte - 0x80U]);
+  }
+  return text;
 }
 
 }  // namespace
@@ -49,12 +72,17 @@ Result<ZipArchive> ZipArchive::view(std::string_view bytes) {
 std::vector<std::string> ZipArchive::paths() const {
   std::vector<std::string> paths(static_cast<std::size_t>(zip_get_num_entries(archive_.get(), 0)));
   for (std::size_t i = 0; i < paths.size(); ++i) {
-    const char* name = zip_get_name(archive_.get(), i, ZIP_FL_ENC_GUESS);
-    paths[i] = name == nullptr ? "?" : name;
+    paths[i] = raw_zip_path(archive_.get(), i);
+    if (has_legacy_path(i)) paths[i] = from_code_page_850(paths[i]);
     std::ranges::replace(paths[i], '\\', '/');  // PowerShell 5 writes these
     while (paths[i].starts_with('/') || paths[i].starts_with("./")) paths[i].erase(0, 1);
   }
   return paths;
+}
+
+bool ZipArchive::has_legacy_path(std::size_t index) const {
+  const std::string_view path = raw_zip_path(archive_.get(), index);
+  return utf8_size(path) != path.size();
 }
 
 Result<std::string> ZipArchive::read(std::size_t index, std::size_t bytes_max) const {

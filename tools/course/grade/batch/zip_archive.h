@@ -21,6 +21,8 @@ class ZipArchive {
 
   // The members' paths in UTF-8, with '/' between their parts. That of a folder ends with '/'.
   [[nodiscard]] std::vector<std::string> paths() const;
+  // True if the archive does not give this path in UTF-8, so that paths() assumes code page 850.
+  [[nodiscard]] bool has_legacy_path(std::size_t index) const;
 
   // Unpacks the member with this index in paths(), but no more than one byte beyond `bytes_max`.
   [[nodiscard]] Result<std::string> read(std::size_t index, std::size_t bytes_max) const;

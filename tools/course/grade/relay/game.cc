@@ -3,118 +3,157 @@
 #include <algorithm>
 
 #include "protocol/base/text.h"
-#include "tools/scenario/parser.h"
+#include "tools/scenario/properties/log_cursor.h"
 
 namespace fencepost::grade {
 
 namespace {
 
-Scenario parsed_relay_script(const RelayScript& script) {
-  scenario::ParsedScenario parsed = scenario::parse_scenario("relay", script.text);
-  CHECK(parsed.mistakes.empty());
-  return std::move(parsed.scenario);
+struct LossFault {
+  const char* name;
+  LineRole role;
+  MessageLoss loss;
+};
+
+constexpr std::array<LossFault, 4> loss_faults{{
+    {"lose_response", LineRole::send, MessageLoss::response},
+    {"lose_request", LineRole::send, MessageLoss::request},
+    {"commit_timeout", LineRole::commit, MessageLoss::response},
+    {"commit_lost", LineRole::commit, MessageLoss::request},
+}};
+
+std::string write_order(const std::string& order) {
+  return "produce: {to: in-0, records: [" + order + "]}";
 }
 
 }  // namespace
 
-RelayFault fault_in_schedule(const RelayStage& stage, const std::vector<std::string>& schedule) {
-  std::size_t after = 0;
-  for (const std::string& id : schedule) {
-    const std::string kind = split_at(id, ' ').back();
-    if (kind != "aborted_input" && stage.has_fault(kind)) return {kind, after};
-    if (id.starts_with("A ")) ++after;
-  }
-  return {};
+RelayGame::RelayGame(const RelayStage& stage, const RelayProgram& program)
+    : stage_(stage), program_(program), faults_left_(stage.faults_max) {
+  world_.run("Shop", write_order(first_order));
+  world_.take_traffic();
+  if (stage.has_fault("aborted_input"))
+    shop_moves_ = {{"Shop", "run", "order"}, {"Shop", "abort"}};
+  else if (program.keeps_state())
+    shop_moves_ = {{"Shop", "run", "order"}};
+  start_process();
 }
 
-RelayGame::RelayGame(const RelayStage& stage, const RelayProgram& program, RelayFault fault)
-    : stage_(stage),
-      fault_(std::move(fault)),
-      script_(relay_script(stage, program, fault_)),
-      scenario_(parsed_relay_script(script_)),
-      game_(scenario_, scenario_.variants.front(), Playthrough::Start::first_step) {
-  play_hidden_steps();
+void RelayGame::start_process() {
+  processes_.emplace_back(program_, std::string(1, static_cast<char>('A' + processes_.size())));
 }
 
-RelayMove RelayGame::relay_move(const Move& move) const {
-  if (!move.choice) return {"", "finish"};
-  if (move.actor.empty()) return {};
-  const std::size_t next = execution().steps_behind(static_cast<std::size_t>(move.choice->index));
-  RelayMove shown = script_.moves.at(move.actor).at(next);
-  if (!shown.kind.empty() && move.step->verb->name == "end_txn" &&
-      move.step->arguments.text("result") == "abort")
-    shown.kind = "abort";
-  if (shown.kind == "commit_timeout" && !played_.empty() && played_.back().move.kind == shown.kind)
-    shown.kind = "retry";
-  return shown;
-}
-
-void RelayGame::play_hidden_steps() {
-  while (true) {
-    const std::vector<Move> next = game_.moves();
-    const auto hidden =
-        std::ranges::find_if(next, [this](const Move& it) { return relay_move(it).kind.empty(); });
-    if (hidden == next.end()) return;
-    game_.play(hidden->id).value();
-  }
-}
-
-std::vector<RelayMove> RelayGame::moves() {
+// Faults strike the newest process. An older one already runs as late as the student likes.
+std::vector<RelayMove> RelayGame::fault_moves() const {
   std::vector<RelayMove> list;
-  if (execution().is_finished()) return list;
-  const bool awaits_stall = fault_.kind == "stall" && !has_stalled_;
-  for (const Move& it : game_.moves())
-    if (it.actor != "B" || !awaits_stall) list.push_back(relay_move(it));
-  if (!fault_.kind.empty() && !awaits_stall) return list;
-  if (stage_.has_fault("lose_response") && std::ranges::count(list, "send", &RelayMove::line) != 0)
-    list.push_back({"A", "lose_response", "send"});
-  if (const auto commit = std::ranges::find_if(list, is_relay_commit, &RelayMove::line);
-      stage_.has_fault("commit_timeout") && commit != list.end())
-    list.push_back({"A", "commit_timeout", commit->line});
+  const RelayProcess& newest = processes_.back();
+  if (faults_left_ == 0 || !newest.is_alive()) return list;
+  if (const std::optional<RelayMove> next = newest.next_move(); next && next->kind == "run")
+    for (const LossFault& it : loss_faults)
+      if (stage_.has_fault(it.name) && role_of(next->line) == it.role)
+        list.push_back({newest.name(), it.name, next->line});
   for (const char* kind : {"crash", "stall"})
-    if (stage_.has_fault(kind)) list.push_back({"A", kind});
+    if (stage_.has_fault(kind)) list.push_back({newest.name(), kind});
   return list;
 }
 
-Result<void> RelayGame::play(const std::string& id) {
-  const std::vector<Move> next = game_.moves();
-  const auto move =
-      std::ranges::find_if(next, [&](const Move& it) { return relay_move(it).id() == id; });
-  std::vector<std::string> ids;
-  for (const RelayMove& it : moves()) ids.push_back(it.id());
-  const bool is_stall = id == "A stall" && fault_.kind == "stall";
-  if (std::ranges::count(ids, id) == 0 || (move == next.end() && !is_stall))
-    return invalid_argument(
-        "'" + id + "' is not possible here; " +
-        (ids.empty() ? "the schedule has ended" : "the next move can be: " + join(ids, ", ")));
-  if (is_stall) {
-    has_stalled_ = true;
-    played_.push_back({{"A", "stall"}, std::nullopt});
-    return {};
-  }
-  played_.push_back({relay_move(*move), std::nullopt});
-  game_.play(move->id).value();
-  if (move->choice) played_.back().answer = execution().history().back().answer;
-  play_hidden_steps();
-  if (const std::vector<RelayMove> left = moves(); left.size() == 1 && left[0].kind == "finish")
-    game_.play("finish").value();
-  return {};
+std::vector<RelayMove> RelayGame::moves() const {
+  std::vector<RelayMove> list;
+  if (is_finished_ || harm_) return list;
+  for (const RelayProcess& it : processes_)
+    if (const std::optional<RelayMove> next = it.next_move()) list.push_back(*next);
+  if (!shop_moves_.empty()) list.push_back(shop_moves_.front());
+  const std::vector<RelayMove> faults = fault_moves();
+  if (list.empty() && (!faults.empty() || world_.has_open_transaction()))
+    list.push_back({"", "finish"});
+  list.insert(list.end(), faults.begin(), faults.end());
+  return list;
 }
 
-void RelayGame::follow(const Scenario& counterexample) {
-  std::map<std::string, std::size_t> steps_seen;
-  for (const Step& step : counterexample.steps) {
-    const auto own = script_.moves.find(step.actor);
-    if (own == script_.moves.end() || own->second.back().kind.empty()) continue;
-    // Of an actor on the board, only the first step can be hidden.
-    if (steps_seen[step.actor]++ == 0 && own->second.front().kind.empty()) continue;
-    if (step.actor == "B" && fault_.kind == "stall" && !has_stalled_) play("A stall").value();
-    const std::vector<RelayMove> next = moves();
-    const auto move = std::ranges::find(next, step.actor, &RelayMove::actor);
-    if (move == next.end() || !play(move->id())) return;
+Result<PlayedRelayMove> RelayGame::play(const std::string& id) {
+  std::vector<std::string> ids;
+  for (const RelayMove& move : moves()) {
+    ids.push_back(move.id());
+    // Submissions of earlier releases call the join "subscribe".
+    if (id != move.id() && !(move.kind == "join" && id == move.actor + " subscribe")) continue;
+    is_finished_ = move.kind == "finish";
+    if (is_finished_)
+      world_.expire_transactions();
+    else if (move.actor == "Shop")
+      move_shop();
+    else
+      move_process(move);
+    schedule_.push_back(move.id());
+    judge();
+    return PlayedRelayMove{move, world_.take_traffic()};
   }
-  if (const std::vector<RelayMove> left = moves(); !left.empty() && left[0].kind == "finish")
-    play("finish").value();
+  return invalid_argument(
+      "'" + id + "' is not possible here; " +
+      (ids.empty() ? "the schedule has ended" : "the next move can be: " + join(ids, ", ")));
+}
+
+void RelayGame::move_shop() {
+  if (shop_moves_.front().kind == "abort") {
+    world_.run("Shop", "end_txn: abort");
+  } else if (stage_.has_fault("aborted_input")) {
+    world_.run("Shop", "init_producer_id: shop");
+    world_.run("Shop", write_order(aborted_order));
+  } else {
+    world_.run("Shop", write_order(second_order));
+  }
+  shop_moves_.erase(shop_moves_.begin());
+}
+
+void RelayGame::move_process(const RelayMove& move) {
+  RelayProcess& process = *std::ranges::find(processes_, move.actor, &RelayProcess::name);
+  if (stage_.has_fault(move.kind)) --faults_left_;
+  if (move.kind == "crash") process.crash(world_);
+  if (move.kind == "crash" || move.kind == "stall") return start_process();
+  MessageLoss loss = MessageLoss::none;
+  for (const LossFault& it : loss_faults)
+    if (move.kind == it.name) loss = it.loss;
+  process.step(world_, loss);
+  // A supervisor restarts a relay that has exited, but a program that always fails must end.
+  if (std::ranges::none_of(processes_, &RelayProcess::is_alive) &&
+      std::ssize(processes_) < stage_.faults_max - faults_left_ + 2)
+    start_process();
+}
+
+std::vector<std::string> RelayGame::received() const {
+  const minibroker::PartitionState log =
+      world_.cluster().partition(program_.output_topic(), 0).value();
+  std::vector<std::string> records;
+  for (const minibroker::BatchSummary& it : scenario::LogCursor().read_stable(log))
+    if (scenario::is_committed_data(it))
+      records.insert(records.end(), it.records.begin(), it.records.end());
+  return records;
+}
+
+void RelayGame::judge() {
+  std::int64_t orders_due = 0;
+  if (moves().empty()) {
+    // The second order may have arrived after the last poll.
+    orders_due = 1;
+    for (const minibroker::GroupState& group : world_.cluster().groups())
+      for (const minibroker::CommittedOffset& it : group.offsets)
+        orders_due = std::max(orders_due, it.offset);
+  }
+  harm_ = (program_.keeps_state() ? harm_in_snapshots : harm_in_copies)(received(), orders_due);
+  if (harm_ == RelayHarm::lost && std::ranges::none_of(processes_, &RelayProcess::is_alive))
+    harm_ = RelayHarm::stuck;
+}
+
+bool RelayGame::has_reached_goal() const {
+  return harm_ && stage_.goal.value_or(*harm_) == *harm_;
+}
+
+std::uint64_t RelayGame::digest() const {
+  Digest digest;
+  world_.add_to(digest);
+  for (const RelayProcess& it : processes_) it.add_to(digest);
+  digest.add(faults_left_);
+  digest.add(is_finished_);
+  return digest.value();
 }
 
 }  // namespace fencepost::grade

@@ -1,48 +1,53 @@
-// One schedule of the relay, in the moves of the board. The scenario engine plays every step.
+// One schedule of the relay. The board and the search for counterexamples play the same moves. A
+// copy continues independently.
 #pragma once
 
-#include "tools/course/grade/exercise.h"
-#include "tools/course/grade/playthrough.h"
-#include "tools/course/grade/relay/script.h"
+#include "tools/course/grade/relay/process.h"
 
 namespace fencepost::grade {
 
 struct PlayedRelayMove {
   RelayMove move;
-  std::optional<scenario::Answer> answer;
+  RelayTraffic traffic;
 };
-
-// Finds the fault in a list of move ids, if the stage has it.
-RelayFault fault_in_schedule(const RelayStage& stage, const std::vector<std::string>& schedule);
 
 class RelayGame {
  public:
-  // The program must be runnable, and the stage must outlive the game. Without a fault, moves()
-  // offers those of the stage, but playing one needs a new game with that fault.
-  RelayGame(const RelayStage& stage, const RelayProgram& program, RelayFault fault);
+  // The program must be runnable. Both must outlive the game.
+  RelayGame(const RelayStage& stage, const RelayProgram& program);
 
-  // Returns the possible moves; none after the end.
-  std::vector<RelayMove> moves();
-  // Plays one move, and ends the game if no other is left. The error lists the possible moves.
-  Result<void> play(const std::string& id);
-  // Plays the steps of a counterexample that `explore` has found in world().
-  void follow(const Scenario& counterexample);
+  // Returns the possible moves; none after the end, or once a reader has seen harm.
+  [[nodiscard]] std::vector<RelayMove> moves() const;
+  // Plays one move. An impossible move changes nothing, and its error lists the possible ones.
+  Result<PlayedRelayMove> play(const std::string& id);
 
-  [[nodiscard]] const Scenario& world() const { return scenario_; }
-  [[nodiscard]] const scenario::Execution& execution() const { return game_.execution(); }
-  [[nodiscard]] const std::vector<PlayedRelayMove>& played() const { return played_; }
+  [[nodiscard]] const RelayWorld& world() const { return world_; }
+  [[nodiscard]] const std::vector<RelayProcess>& processes() const { return processes_; }
+  [[nodiscard]] const std::vector<std::string>& schedule() const { return schedule_; }
+  // The records that a read_committed consumer of the output receives now.
+  [[nodiscard]] std::vector<std::string> received() const;
+  [[nodiscard]] std::optional<RelayHarm> harm() const { return harm_; }
+  // True if the harm is what the stage asks the student to cause.
+  [[nodiscard]] bool has_reached_goal() const;
+  // Equal for two positions that can continue in the same ways.
+  [[nodiscard]] std::uint64_t digest() const;
 
  private:
-  [[nodiscard]] RelayMove relay_move(const Move& move) const;
-  void play_hidden_steps();
+  [[nodiscard]] std::vector<RelayMove> fault_moves() const;
+  void start_process();
+  void move_shop();
+  void move_process(const RelayMove& move);
+  void judge();
 
   const RelayStage& stage_;
-  RelayFault fault_;
-  RelayScript script_;
-  Scenario scenario_;
-  Playthrough game_;
-  std::vector<PlayedRelayMove> played_;
-  bool has_stalled_ = false;
+  const RelayProgram& program_;
+  RelayWorld world_;
+  std::vector<RelayProcess> processes_;
+  std::vector<RelayMove> shop_moves_;  // still to come
+  std::vector<std::string> schedule_;
+  int faults_left_;
+  bool is_finished_ = false;
+  std::optional<RelayHarm> harm_;
 };
 
 }  // namespace fencepost::grade

@@ -1,44 +1,68 @@
 #include "tools/course/grade/relay/judge.h"
 
+#include <algorithm>
+#include <list>
+
+#include "protocol/base/text.h"
 #include "tools/course/grade/relay/game.h"
-#include "tools/scenario/parser.h"
 
 namespace fencepost::grade {
 
 namespace {
 
 std::optional<std::string> why_relay_is_not_broken(const RelayStage& stage, const Node& moves) {
-  std::vector<std::string> schedule;
-  schedule.reserve(moves.items.size());
-  for (const Node& it : moves.items) schedule.push_back(it.text);
-  RelayGame game(stage, stage.starter, fault_in_schedule(stage, schedule));
-  for (const std::string& id : schedule)
-    if (const Result<void> played = game.play(id); !played) return played.error().text;
-  if (game.execution().violation()) return std::nullopt;
-  return game.execution().is_finished() ? "the relay survives this schedule"
-                                        : "the schedule stops before the relay is broken";
+  RelayGame game(stage, stage.starter);
+  for (const Node& it : moves.items) {
+    if (game.harm()) break;
+    if (const auto played = game.play(it.text); !played) return played.error().text;
+  }
+  if (const auto left = game.moves(); left.size() == 1 && left[0].kind == "finish")
+    CHECK(game.play("finish").ok());
+  if (game.has_reached_goal()) return std::nullopt;
+  if (game.harm())
+    return std::string(text_of(*game.harm()).message) + ", but the task is that " +
+           text_of(stage.goal.value()).message;
+  return game.moves().empty() ? "the relay survives this schedule"
+                              : "the schedule stops before the relay is broken";
 }
 
-Verdict judge_relay_repair(const Exercise& exercise, const RelayProgram& program,
-                           const SearchObserver& observer) {
+Verdict broken_relay_verdict(const RelayGame& game, const RelayProgram& program) {
+  const RelayHarmText& harm = text_of(game.harm().value());
+  const std::string read = "  - Reader.read: " + program.output_topic() +
+                           "-0\n    expect: {records: [" + join(game.received(), ", ") + "]}\n";
+  return {Status::failed,
+          {{"repair", harm.message}},
+          Counterexample{harm.property, harm.message, game.schedule(),
+                         game.world().scenario_text() + read}};
+}
+
+// Two processes that replace a fenced producer can fence each other for ever.
+bool repeats_its_handler(const RelayProcess& process) {
+  return process.producers_replaced() > 1;
+}
+
+// `explore` runs fixed lists of steps, but a relay branches on its responses and can crash. This
+// search is breadth first, so the student watches a shortest counterexample.
+Verdict search_relay(const Exercise& exercise, const RelayProgram& program,
+                     const SearchObserver& observer) {
   if (const std::optional<std::string> why = why_not_runnable(exercise.relay, program))
     return {Status::failed, {{"repair", *why}}};
-  for (const RelayFault& fault : relay_faults(exercise.relay, program)) {
-    RelayGame game(exercise.relay, program, fault);
-    const scenario::ExploreResult result =
-        explore_within(game.world(), game.world().variants.front(), exercise.states_max, observer);
-    if (std::optional<Counterexample> found = counterexample_of(result)) {
-      game.follow(scenario::parse_scenario("counterexample", found->scenario_text).scenario);
-      found->schedule.clear();
-      for (const PlayedRelayMove& it : game.played()) found->schedule.push_back(it.move.id());
-      if (found->why.ends_with(" 0 times in topic out"))
-        found->why = "the order is lost: its offset is committed, but out has no committed copy";
-      return {Status::failed, {{"repair", found->why}}, found};
-    }
-    if (result.rounds_finished < result.rounds)
+  std::list<RelayGame> queue;
+  std::set<std::uint64_t> seen;
+  scenario::SearchProgress progress;
+  for (queue.emplace_back(exercise.relay, program); !queue.empty(); queue.pop_front()) {
+    const bool reports = observer && progress.states % 32 == 0;
+    if (++progress.states > exercise.states_max || (reports && !observer("", 1, 1, progress)))
       return {Status::limit, {{"limit", "the search did not finish"}}};
-    if (!result.never_as_expected.empty())
-      return {Status::failed, {{"repair", "a line of the relay fails in every schedule"}}};
+    for (const RelayMove& move : queue.front().moves()) {
+      RelayGame& next = queue.emplace_back(queue.front());
+      CHECK(next.play(move.id()).ok());
+      if (next.harm()) return broken_relay_verdict(next, program);
+      if (next.moves().empty()) ++progress.schedules;
+      if (std::ranges::any_of(next.processes(), repeats_its_handler) ||
+          !seen.insert(next.digest()).second)
+        queue.pop_back();
+    }
   }
   return {};
 }
@@ -57,7 +81,7 @@ Verdict check_relay(const Node& submission) {
 Verdict grade_relay(const Exercise& exercise, const Node& submission,
                     const SearchObserver& observer) {
   scenario::Mistakes none;
-  Verdict verdict = judge_relay_repair(exercise, parse_relay_program(submission, none), observer);
+  Verdict verdict = search_relay(exercise, parse_relay_program(submission, none), observer);
   if (verdict.status == Status::passed) ++verdict.score;
   const Node* schedule = submission.find("schedule");
   const Node no_moves;

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "tools/course/grade/relay/harm.h"
 #include "tools/scenario/parse/parser_parts.h"
 
 namespace fencepost::grade {
@@ -17,11 +18,16 @@ struct RelayProgram {
 
   [[nodiscard]] std::string setting(const std::string& name) const;
   [[nodiscard]] bool is_transactional() const { return setting("transactional.id") != "none"; }
+  // True if it saves a total of the orders instead of copying them.
+  [[nodiscard]] bool keeps_state() const;
+  [[nodiscard]] std::string output_topic() const { return keeps_state() ? "state" : "out"; }
 };
 
 struct RelayStage {
   int number = 0;
-  std::vector<std::string> faults;  // a schedule has at most one
+  std::vector<std::string> faults;
+  int faults_max = 1;             // in one schedule
+  std::optional<RelayHarm> goal;  // that a break must cause; without one, any harm counts
   std::vector<std::string> editable_settings;
   std::vector<std::string> editable_lines;  // may be added, removed and moved
   std::string repair_task;
@@ -30,8 +36,20 @@ struct RelayStage {
   [[nodiscard]] bool has_fault(const std::string& name) const;
 };
 
-// True for "commit", and for the lines that also handle its timeout.
-bool is_relay_commit(const std::string& line);
+// The call that a line makes. Lines with one role differ in their arguments or error handling.
+enum class LineRole {
+  init,
+  poll,
+  restore,
+  begin,
+  send,
+  send_offsets,
+  commit,
+  commit_offsets,
+  check_offset,
+  check_assignment,
+};
+LineRole role_of(const std::string& line);
 
 // The values of each setting.
 const std::map<std::string, std::vector<std::string>>& relay_settings();
@@ -39,7 +57,7 @@ const std::map<std::string, std::vector<std::string>>& relay_settings();
 // Reads `settings` and `lines` of a submission or starter.
 RelayProgram parse_relay_program(const scenario::Node& root, scenario::Mistakes& mistakes);
 
-// Reads `stage`, `faults`, `edit` and `repair` of exercise.yaml.
+// Reads the keys of a stage in exercise.yaml.
 void parse_relay_stage(const scenario::Node& root, RelayStage& stage, scenario::Mistakes& mistakes);
 
 // Names an edit that the stage forbids, or a call that a real client would refuse without a fault.

@@ -1,0 +1,19 @@
+# A can stall right after the check.
+stage: 4
+schedule:
+  - A init
+  - A poll
+  - A stall
+  - B init
+  - B poll
+  - B send
+  - B send_offsets
+  - B commit
+  - A send
+  - A send_offsets
+  - A commit
+settings:
+  enable.idempotence: true
+  isolation.level: read_committed
+  transactional.id: random
+lines: [init, poll, begin, send, check_offset, send_offsets, commit]

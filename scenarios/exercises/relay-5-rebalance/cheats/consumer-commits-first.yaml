@@ -1,0 +1,22 @@
+# The group checks this commit, but a crash after it loses the order.
+stage: 5
+schedule:
+  - A init
+  - A join
+  - A poll
+  - A stall
+  - B init
+  - B join
+  - B poll
+  - B send
+  - B send_offsets
+  - B commit
+  - A send
+  - A send_offsets
+  - A commit
+settings:
+  enable.idempotence: true
+  isolation.level: read_committed
+  transactional.id: random
+  partitions: subscribe
+lines: [init, poll, begin, send, commit_offsets, commit]

@@ -1,0 +1,8 @@
+stage: 7
+schedule: []
+settings:
+  enable.idempotence: true
+  isolation.level: read_committed
+  transactional.id: random
+  partitions: subscribe
+lines: [init, poll, restore_to_stable, begin, save, commit, commit_offsets]
