@@ -9,7 +9,13 @@ import traceback
 import uuid
 from contextlib import closing
 
-from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaException, Producer, TopicPartition
+from confluent_kafka import (
+    OFFSET_BEGINNING,
+    Consumer,
+    KafkaException,
+    Producer,
+    TopicPartition,
+)
 
 CLUSTER = {"bootstrap.servers": os.environ["BOOTSTRAP_SERVERS"]}
 

@@ -80,5 +80,8 @@ export function relayNodes(position, output, play) {
   const kafka = kafkaBox(position, output);
   kafka.style.gridRow = `1 / span ${actors.length}`;
   const rows = actors.flatMap((it) => processRow(it, position, play));
-  return element("div", "c-nodes", rows, kafka);
+  const nodes = element("div", "c-nodes", rows, kafka);
+  // Only the last row grows with Kafka's box, so that no button moves away from the pointer.
+  nodes.style.gridTemplateRows = `${"auto ".repeat(actors.length - 1)}1fr`;
+  return nodes;
 }

@@ -10,10 +10,6 @@ namespace {
 
 constexpr const char* fetch_relay_offset = "offset_fetch: {group: relay, partitions: in-0}";
 
-// The session outlasts a wait for an open transaction, as background heartbeats would ensure.
-constexpr const char* join_relay_group =
-    "join: {group: relay, topics: in, rebalance_timeout: 10s, session_timeout: 90s}";
-
 // The value with this name, or one entry of it if it is a map.
 std::optional<std::int64_t> answered_number(const scenario::Answer& answer, const char* name,
                                             const char* key = nullptr) {
@@ -64,7 +60,7 @@ void RelayProcess::step(RelayWorld& world, MessageLoss loss) {
   if (state_ == State::aborting || state_ == State::exiting) {
     state_ = State::failed;
   } else if (must_join()) {
-    memory_.generation = answered_number(world.run(name_, join_relay_group), "generation");
+    join_group(world);
   } else {
     // A commit times out only if the client's own retry is lost too.
     if (state_ != State::retrying || role_of(line()) != LineRole::commit) loss_ = loss;
@@ -136,6 +132,19 @@ scenario::Answer RelayProcess::initialize(RelayWorld& world) {
   memory_.producer_epoch = answered_number(answer, "producer_epoch");
   has_used_transaction_ = false;
   return answer;
+}
+
+// The session outlasts a wait for an open transaction, as background heartbeats would ensure.
+void RelayProcess::join_group(RelayWorld& world) {
+  const std::string options =
+      "group: relay, topics: in, rebalance_timeout: 10s, session_timeout: 90s";
+  scenario::Answer answer = world.run(name_, "join: {" + options + "}");
+  if (answer.outcome == "UNKNOWN_MEMBER_ID") {
+    world.run(name_, "join_group: {member_id: '', " + options + "}");
+    answer = world.run(name_, "join: {" + options + "}");
+  }
+  memory_.generation = answered_number(answer, "generation");
+  CHECK(memory_.generation.has_value());
 }
 
 scenario::Answer RelayProcess::poll(RelayWorld& world) {

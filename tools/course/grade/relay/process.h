@@ -61,6 +61,7 @@ class RelayProcess {
   void run_line(RelayWorld& world);
   scenario::Answer call_client(RelayWorld& world);
   scenario::Answer initialize(RelayWorld& world);
+  void join_group(RelayWorld& world);
   scenario::Answer poll(RelayWorld& world);
   scenario::Answer restore(RelayWorld& world);
   scenario::Answer send(RelayWorld& world);
