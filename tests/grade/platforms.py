@@ -282,6 +282,20 @@ class Rosters(InFolder):
         result, output = filled(sheet.format(*"---"))
         assert result.decode() == sheet.format(5, 4, 5) and "another student's name: Di Wu" in output
 
+    def test_nobody_gets_the_points_of_a_file_that_the_roster_gives_to_another(self):
+        ann, repair = "name: Ann Lee\n", solution(REPAIR)
+        sheet = "Student,ID,SIS Login ID,Lab (1)\nAnn Lee,1,alee,{}\nBo Ek,2,bek,{}\nCy,3,,{}\n"
+        for files, wanted, warning in [
+            ({"late/Ann Lee": ann + RIGHT, "late/Bo Ek": ann + WRONG}, (5, 4), "another student's name"),
+            ({"Ann Lee/a": WRONG, "Ann Lee/Bo Ek": RIGHT}, (4, 5), "lies in the folder of Ann Lee"),
+            ({"alee/a": RIGHT, "bek/a": ann + WRONG}, (5, 4), "another student's name"),
+            ({"late/a": ann + RIGHT, "late/b": repair}, (5, ""), "only some files are signed"),
+            ({"late/ann": RIGHT, "late/bo": repair}, ("", ""), "Not in the sheet: 'late'"),
+        ]:
+            fresh(files | {"Cy": RIGHT})
+            result, output = filled(sheet.format("", "", ""), REPAIR)
+            assert result.decode() == sheet.format(*wanted, 5) and warning in output, output
+
     def test_a_moodle_groups_number_is_not_a_participants(self):
         groups = {"Team 1.1_3": RIGHT, "Team 11_1": WRONG, "RD_9": WRONG, "Other_5": RIGHT, "Old-Fay Oz_6": RIGHT}
         fresh({f"{name}_assignsubmission_file/a.yaml": it for name, it in groups.items()})

@@ -13,7 +13,7 @@ task: |
   that the third misses a committed snapshot, and a reader gets a total without the book.
 repair: |
   A's open transaction held the last stable offset below B's snapshot, so C restored nothing and got no error. Make every
-  owner start from the last committed total. A takeover takes 10 seconds here.
+  owner start from the last committed total. The instances run side by side, so they cannot share a transactional id.
 hints:
   - Crash A while its snapshot is in an open transaction. Watch the last stable offset while B commits.
   - Crash B after its commit, and only then let the shop write. At the end, let time pass.

@@ -228,6 +228,7 @@ const settingPlaces = {
   "transactional.id": ["producer"],
   "transaction.timeout.ms": ["producer"],
   "isolation.level": ["consumer"],
+  "session.timeout.ms": ["consumer"],
   "auto.offset.reset": ["consumer"],
 };
 
@@ -246,8 +247,8 @@ export const shownSettings = (settings) =>
 /** @param {RelayProgram} program */
 export const keepsState = ({ lines }) => lines.includes("save");
 
-/** Defines `group`, if a line uses it. @param {RelayProgram} program @param {Language} language @returns {CodeRow[]} */
-function groupRow({ lines }, language) {
+/** Defines `group`, if a line uses it. @param {string[]} lines @param {Language} language @returns {CodeRow[]} */
+function groupRow(lines, language) {
   const code = {
     Java: "var group = consumer.groupMetadata();",
     Python: "group = consumer.consumer_group_metadata()",
@@ -256,8 +257,8 @@ function groupRow({ lines }, language) {
   return isUsed ? [{ line: "", depth: 0, code }] : [];
 }
 
-/** @param {RelayProgram} program @param {Language} language @returns {CodeRow[]} */
-export function codeRows(program, language) {
+/** @param {RelayProgram} program @param {Language} language @param {string[]} palette @returns {CodeRow[]} */
+export function codeRows(program, language, palette = []) {
   const { settings, lines } = program;
   const isJava = language === "Java";
   /** @param {string} line @param {number} depth */
@@ -270,7 +271,7 @@ export function codeRows(program, language) {
       : 'consumer.subscribe(["in"], set_is_new_owner)';
   return [
     ...lines.slice(0, start).map((it) => row(it, 0)),
-    ...groupRow(program, language),
+    ...groupRow([...lines, ...palette], language),
     partitions,
     { line: "", depth: 0, code: isJava ? "while (true) {" : "while True:" },
     ...lines.slice(start).map((it) => row(it, 1)),

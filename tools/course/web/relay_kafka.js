@@ -71,5 +71,7 @@ export function relayLogs({ cluster, cluster_before, received }, output) {
   });
   const reader = `A ${cluster.transactions ? "read_committed " : ""}reader of ${output} gets: `;
   const records = element("b", {}, received.join(", ") || "nothing");
-  return element("div", "c-logs", logs, element("p", "c-received", reader, records));
+  const log = cluster.partitions[`${output}-0`];
+  const waits = log.last_stable_offset < log.high_watermark && ". It waits for an open transaction.";
+  return element("div", "c-logs", logs, element("p", "c-received", reader, records, waits));
 }

@@ -96,7 +96,7 @@ export function linePalette(program, language, { stage, change }) {
  * @param {RelayEditing} [editing]
  */
 export function relayListing(program, language, next, editing) {
-  const rows = codeRows(program, language).map(({ line, depth, code }) => {
+  const rows = codeRows(program, language, editing?.stage.palette).map(({ line, depth, code }) => {
     const actors = new Set(next.filter((it) => line && it.line === line).map((it) => it.actor));
     const marks = [...actors].map((it) => element("b", `c-mark c-process-${it}`, it));
     const controls =

@@ -6,7 +6,7 @@ import { relayLines } from "./relay_code.js";
 function apiWords(api, { kind, line, values, records }) {
   const isRestore = relayLines[line]?.slot === "restore";
   const sent = line === "save" ? "send the snapshot" : "send the order";
-  const bound = values.target ? ` up to offset ${values.target}` : "";
+  const bound = values.target ? ` below offset ${values.target}` : "";
   /** @type {Record<string, string[]>} */
   const words = {
     InitProducerId: ["initialize", `epoch ${values.producer_epoch}`],
@@ -44,7 +44,7 @@ export function relayMoveWords(move) {
   if (exchange) return `${actor}: ${exchange.request} → ${exchange.response} (${apis})`;
   /** @type {Record<string, string>} */
   const events = {
-    finish: "Time passes.",
+    finish: "Time passes, and any open transaction times out.",
     crash: `${actor} crashes, and is replaced.`,
     stall: `${actor} stalls, and is replaced.`,
     exit: `${actor} exits with the error.`,

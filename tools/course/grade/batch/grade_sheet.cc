@@ -148,6 +148,7 @@ Result<void> add_sheet_rows(const std::vector<SheetCells>& rows, std::size_t hea
   if (!moodle_column("scale|skala|barème|escala|scala|schaal").empty() && layout.mark_max.empty())
     return invalid_argument(
         "the assignment is graded on a scale; set its grade type to Point in Moodle");
+  const auto login = columns_matching(rows[header], "sis login id|username");
   std::string column_max;
   for (std::size_t i = header + 1; i < rows.size(); ++i) {
     const SheetCells& row = rows[i];
@@ -163,6 +164,7 @@ Result<void> add_sheet_rows(const std::vector<SheetCells>& rows, std::size_t hea
     const auto mark_max = parse_mark_max(
         layout.mark_max.empty() ? column_max : cell_text(row, layout.mark_max), sheet);
     if (!mark_max) return mark_max.error();
+    student.login = cell_text(row, login);
     student.group = cell_text(row, group);
     student.is_locked = RE2::FullMatch(cell_text(row, can_change), no);
     student.mark_max = *mark_max;
@@ -200,6 +202,13 @@ Result<GradeSheet> parse_grade_sheet(std::string bytes, const std::string& colum
     }
   }
   return failure;
+}
+
+std::vector<std::string> SheetRow::keys() const {
+  std::vector<std::string> all = name_keys(name);
+  if (const std::vector<std::string> own = name_keys(login); !own.empty())
+    all.push_back(own.front());
+  return all;
 }
 
 std::string SheetRow::value(std::size_t column) const {

@@ -23,8 +23,11 @@ struct SheetRow {
   std::optional<double> mark_max = std::nullopt;
   std::string group = {};           // only if Moodle's assignment is handed in by groups
   std::string anonymous_name = {};  // Moodle's "Participant", in the sheet's language
-  bool is_locked = false;           // Moodle ignores this row of an upload
+  std::string login = {};
+  bool is_locked = false;  // Moodle ignores this row of an upload
 
+  // The name_keys() of the name, and the key of the login.
+  [[nodiscard]] std::vector<std::string> keys() const;
   // Returns the cell's text, or "" for Moodle's placeholder "-".
   [[nodiscard]] std::string value(std::size_t column) const;
 };

@@ -68,17 +68,20 @@ class StudentIdentifier {
         canvas_names_[it.student.id].insert(it.student.name);
     if (roster == nullptr) return;
     for (const SheetRow& row : roster->rows) {
-      for (const std::string& key : name_keys(row.name)) enrolled_by_name_[key] = row.name;
+      for (const std::string& key : row.keys()) enrolled_by_name_[key] = row.name;
       // A Moodle group's number is not a participant's.
       if (row.group.empty()) enrolled_by_id_[row.id] = row.name;
     }
   }
 
   void add(StudentFiles candidate) {
+    separate_classmates(candidate);
+    if (candidate.files.empty()) return;
     const std::optional<std::string> why = why_separate(candidate);
     if (!why) return rows_.push_back(std::move(candidate));
     for (StudentFiles& part : parts_of(candidate)) {
-      part.warnings = {"'" + part.entries.front() + "' is marked separately, because " + *why};
+      if (!enrolled_name(part.student))
+        part.warnings = {"'" + part.entries.front() + "' is marked separately, because " + *why};
       add(std::move(part));
     }
   }
@@ -124,10 +127,26 @@ class StudentIdentifier {
                  ? why_several_students(it)
                  : "no roster shows that " + it.student.id + " is a student's id in Canvas";
     if (platform != Platform::none) return std::nullopt;
-    if (roster_ != nullptr)
-      for (const StudentFiles& part : parts_of(it))
-        if (const auto name = enrolled_name(part.student)) return *name + " is in the roster";
+    // The roster would take one file's name for that of the whole folder.
+    if (it.signatures().size() == 1)
+      return "only some files are signed " + *it.signatures().begin();
     return why_several_students(it);
+  }
+
+  // A file or subfolder with the name of an enrolled student is not its folder's.
+  void separate_classmates(StudentFiles& folder) {
+    if (roster_ == nullptr || !folder.student.id.empty() || folder.files.size() < 2) return;
+    const std::optional<std::string> own = enrolled_name(folder.student);
+    std::vector<AnswerFile> kept;
+    for (StudentFiles& part : parts_of(folder)) {
+      if (const auto name = enrolled_name(part.student); !name || name == own) {
+        kept.insert(kept.end(), part.files.begin(), part.files.end());
+        continue;
+      }
+      if (own) part.warnings = {"'" + part.entries.front() + "' lies in the folder of " + *own};
+      add(std::move(part));
+    }
+    folder.files = std::move(kept);
   }
 
   // Namesakes and copies would answer the same exercises, unlike the parts of one student's work.

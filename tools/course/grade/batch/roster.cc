@@ -28,13 +28,17 @@ bool carries_name_of_row(const std::string& name, const SheetRow& row) {
   });
 }
 
+std::string name_with_id(const SheetRow& row) {
+  return row.id.empty() ? row.name : row.name + " (" + row.id + ")";
+}
+
 class RosterFiller {
  public:
   RosterFiller(const GradeSheet& sheet, const ClassMarks& marks) : sheet_(sheet), marks_(marks) {
     for (std::size_t i = 0; i < sheet.rows.size(); ++i) {
       by_id_[sheet.rows[i].id].insert(i);
       if (!sheet.rows[i].group.empty()) by_group_[letters_of_name(sheet.rows[i].group)].insert(i);
-      for (const std::string& key : name_keys(sheet.rows[i].name)) by_name_[key].insert(i);
+      for (const std::string& key : sheet.rows[i].keys()) by_name_[key].insert(i);
     }
   }
 
@@ -52,7 +56,7 @@ class RosterFiller {
         enter(i, *owners_[i]);
       else
         notes_.push_back((may_have_groups_ ? "No hand-in, unless with a group: " : "No hand-in: ") +
-                         sheet_.rows[i].name);
+                         name_with_id(sheet_.rows[i]));
     }
     std::ranges::sort(notes_);
     if (may_have_groups_)
@@ -129,7 +133,7 @@ class RosterFiller {
     else if (rows.size() > 1)
       doubts_.push_back(fmt::format(
           "{} fits the rows of {} and {}. Name it as the platform does, with its student's id.",
-          entry, row_name, sheet_.rows[*rows.rbegin()].name));
+          entry, name_with_id(sheet_.rows[row]), name_with_id(sheet_.rows[*rows.rbegin()])));
     else if (claim(row, student))
       note_weak_match(student, sheet_.rows[row], has_id, namesakes.contains(row));
   }

@@ -134,7 +134,8 @@ scenario::Answer RelayProcess::initialize(RelayWorld& world) {
   return answer;
 }
 
-// The session outlasts a wait for an open transaction, as background heartbeats would ensure.
+// Nobody sends heartbeats between steps, so the session must outlast a wait for a transaction. The
+// rebalance timeout removes a silent member instead, after the time of session.timeout.ms.
 void RelayProcess::join_group(RelayWorld& world) {
   const std::string options =
       "group: relay, topics: in, rebalance_timeout: 10s, session_timeout: 90s";

@@ -149,6 +149,7 @@ const std::map<std::string, std::vector<std::string>>& relay_settings() {
       {"isolation.level", {"read_uncommitted", "read_committed"}},
       {"transactional.id", {"none", "random", "hostname", "fixed"}},
       {"transaction.timeout.ms", {"60000", "30000"}},
+      {"session.timeout.ms", {"10000"}},
       {"acks", {"all", "1"}},
       {"retries", {"2147483647", "0"}},
       {"auto.offset.reset", {"earliest", "latest"}},

@@ -66,7 +66,7 @@ scenario::Answer RelayWorld::run(const std::string& actor, const std::string& st
   if (loss == MessageLoss::response) text += "    lose_reply: true\n";
   const scenario::Step& parsed = parsed_step(text);
   if (loss == MessageLoss::request) {
-    const protocol::ApiKey key = scenario::api_of_step(parsed, stage_.actor(actor));
+    const protocol::ApiKey key = parsed.verb->api.value();
     cluster_.faults().add({.action = minibroker::sim::FaultAction::close, .api_key = key});
     scenario_text_ += "  - close: {api: " + std::string(to_string(key)) + "}\n";
   }
