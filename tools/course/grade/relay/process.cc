@@ -137,13 +137,8 @@ scenario::Answer RelayProcess::initialize(RelayWorld& world) {
 // Nobody sends heartbeats between steps, so the session must outlast a wait for a transaction. The
 // rebalance timeout removes a silent member instead, after the time of session.timeout.ms.
 void RelayProcess::join_group(RelayWorld& world) {
-  const std::string options =
-      "group: relay, topics: in, rebalance_timeout: 10s, session_timeout: 90s";
-  scenario::Answer answer = world.run(name_, "join: {" + options + "}");
-  if (answer.outcome == "UNKNOWN_MEMBER_ID") {
-    world.run(name_, "join_group: {member_id: '', " + options + "}");
-    answer = world.run(name_, "join: {" + options + "}");
-  }
+  const scenario::Answer answer = world.run(
+      name_, "join: {group: relay, topics: in, rebalance_timeout: 10s, session_timeout: 90s}");
   memory_.generation = answered_number(answer, "generation");
   CHECK(memory_.generation.has_value());
 }
