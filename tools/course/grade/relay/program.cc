@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 
 #include "protocol/base/text.h"
 #include "tools/scenario/parse/words.h"
@@ -138,8 +139,9 @@ std::optional<RelayHarm> parse_relay_goal(const scenario::Node& root,
 }  // namespace
 
 LineRole role_of(const std::string& line) {
-  const auto* found = std::ranges::find(palette_lines, line, &PaletteLine::name);
-  CHECK(found != palette_lines.end());
+  const std::span lines(palette_lines);
+  const auto found = std::ranges::find(lines, line, &PaletteLine::name);
+  CHECK(found != lines.end());
   return found->role;
 }
 
