@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "minibroker/config/config_keys.h"
+#include "protocol/base/text.h"
 
 namespace fencepost::minibroker {
 
@@ -72,6 +73,25 @@ std::vector<std::string> later_release_warnings(const ClusterSettings& settings)
       warnings.push_back("Kafka " + settings.era.name + " would ignore " + entry.first +
                          ", which came later; here it may take effect");
   }
+  return warnings;
+}
+
+std::vector<std::string> adjustment_warnings(
+    const ClusterSettings& settings,
+    const std::function<std::string(const char* key, const std::string& text)>& with_context) {
+  std::vector<std::string> warnings = later_release_warnings(settings);
+  for (const ReplicationKey& key : internal_replication_keys) {
+    const int wanted = settings.*key.value;
+    if (!settings.lowers_internal_replication || wanted <= settings.broker_count ||
+        !settings.broker_config.contains(key.name))
+      continue;
+    const std::string text = std::string(key.name) + " is lowered from " + std::to_string(wanted) +
+                             " to " + std::to_string(settings.broker_count) +
+                             ", the number of brokers, which Kafka would not do";
+    warnings.push_back(with_context ? with_context(key.name, text) : text);
+  }
+  if (const auto ignored = ignored_topic_settings(settings); !ignored.empty())
+    warnings.push_back("these topic settings have no effect here: " + join(ignored, ", "));
   return warnings;
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <array>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,5 +36,11 @@ std::vector<std::string> ignored_topic_settings(const ClusterSettings& settings)
 // A warning for each given broker setting that takes effect here, and that the emulated release
 // does not have yet.
 std::vector<std::string> later_release_warnings(const ClusterSettings& settings);
+
+// Warnings for all of the above. `with_context` may add to the text about a lowered replication
+// key, such as where the key was given.
+std::vector<std::string> adjustment_warnings(
+    const ClusterSettings& settings,
+    const std::function<std::string(const char* key, const std::string& text)>& with_context = {});
 
 }  // namespace fencepost::minibroker

@@ -1,7 +1,5 @@
 #include "tools/serve/cluster_warnings.h"
 
-#include <fmt/format.h>
-
 #include "minibroker/config/adjusted_settings.h"
 #include "protocol/base/text.h"
 
@@ -25,26 +23,19 @@ std::string key_of_other_nodes(const BrokerProperties& properties) {
 
 std::vector<std::string> cluster_warnings(const BrokerProperties& properties,
                                           const minibroker::ClusterSettings& settings) {
-  std::vector<std::string> lines = later_release_warnings(settings);
-  const auto warn = [&](const std::string& key, const std::string& text) {
-    lines.push_back(properties.problem(key, key + " " + text).text);
-  };
+  std::vector<std::string> lines =
+      adjustment_warnings(settings, [&](const char* key, const std::string& text) {
+        return properties.problem(key, text).text +
+               "; --brokers adds brokers, and --exact-replication keeps the value";
+      });
   if (const std::string key = key_of_other_nodes(properties);
-      !key.empty() && settings.broker_count == 1)
-    warn(key,
-         "suggests a cluster of several nodes, but this process is a cluster of its own and joins "
-         "no other; replace all nodes with one process and --brokers N");
-  for (const minibroker::ReplicationKey& key : minibroker::internal_replication_keys) {
-    const int wanted = settings.*key.value;
-    if (settings.lowers_internal_replication && wanted > settings.broker_count &&
-        settings.broker_config.contains(key.name))
-      warn(key.name, fmt::format("is lowered from {} to {}, which Kafka would not do; --brokers "
-                                 "adds brokers, and --exact-replication keeps the value",
-                                 wanted, settings.broker_count));
+      !key.empty() && settings.broker_count == 1) {
+    const std::string text =
+        key +
+        " suggests a cluster of several nodes, but this process is a cluster of its own and joins "
+        "no other; replace all nodes with one process and --brokers N";
+    lines.insert(lines.begin(), properties.problem(key, text).text);
   }
-
-  if (const auto ignored = ignored_topic_settings(settings); !ignored.empty())
-    lines.push_back("these topic settings have no effect here: " + join(ignored, ", "));
   return lines;
 }
 

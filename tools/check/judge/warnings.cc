@@ -8,24 +8,9 @@ namespace fencepost::check {
 
 using protocol::ApiKey;
 
-namespace {
-
-std::vector<std::string> setting_warnings(const minibroker::ClusterSettings& settings) {
-  std::vector<std::string> warnings = later_release_warnings(settings);
-  for (const minibroker::ReplicationKey& key : minibroker::internal_replication_keys)
-    if (settings.broker_config.contains(key.name) && settings.*key.value > settings.broker_count)
-      warnings.push_back(std::string(key.name) +
-                         " was lowered to the number of brokers, which Kafka would not do");
-  if (const auto ignored = ignored_topic_settings(settings); !ignored.empty())
-    warnings.push_back("these topic settings have no effect here: " + join(ignored, ", "));
-  return warnings;
-}
-
-}  // namespace
-
 std::vector<std::string> warnings_about(const Profile& profile, const Options& options) {
   std::vector<std::string> warnings;
-  if (!options.kafka) warnings = setting_warnings(options.cluster);
+  if (!options.kafka) warnings = adjustment_warnings(options.cluster);
   std::set<std::string> unchecked = profile.written_topics;
   std::erase_if(unchecked, [&](const std::string& it) {
     return options.is_output(it) || options.is_dead_letter(it);
