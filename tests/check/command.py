@@ -124,6 +124,15 @@ def case_paused_cluster() -> None:
     assert "copied from aborted input" in report["summary"] and "paused the cluster" in report["warnings"][0], report
 
 
+def case_paused_busy_trial() -> None:
+    """A busy trial that passes on an overloaded machine is no evidence, and the report says so."""
+    script = """case $FENCEPOST_SHARED in *busy*) mkdir paused-busy || exec "$@" ;; *) exec "$@" ;; esac
+        kill -STOP $PPID; sleep 3; kill -CONT $PPID
+        exec "$@" """
+    report = json.loads(check("--json --only busy+restart", ["sh", "-c", script, "sh", *relay()], 0))
+    assert any("overloaded in busy+restart" in it for it in report["warnings"]), report
+
+
 def case_reports() -> None:
     Path("records.jsonl").write_text("".join(f'{{"key": "k{n % 4}", "value": "<i>{n}"}}\n' for n in range(24)))
     options = "--records records.jsonl --json --junit out.xml --html out.html --only aborted-input+move-leader"
