@@ -87,7 +87,7 @@ Failure Sender::flush(Lock& lock, std::optional<Duration> timeout) {
   }
   take_pipeline_failure();
   if (!is_open_ && *failure && failure == failure_) failure_ = std::make_shared<Failure>();
-  if (end_ || !*failure || is_closing_ || status_of(*failure).next != NextStep::retry)
+  if (end_ || !*failure || is_closing_ || next_step_of(**failure) != NextStep::retry)
     return end_ ? end_ : *failure;
   // The failed record is gone, so a second flush() would succeed without it.
   Problem problem = **failure;

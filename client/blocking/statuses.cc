@@ -26,6 +26,8 @@ const char* usual_advice(NextStep next) {
   return "";
 }
 
+}  // namespace
+
 NextStep next_step_of(const Problem& problem) {
   if (problem.may_have_happened) return NextStep::verify;
   if (problem.scope == Scope::client) return NextStep::close;
@@ -33,8 +35,6 @@ NextStep next_step_of(const Problem& problem) {
   if (problem.scope == Scope::transaction) return NextStep::abort;
   return problem.cause == Cause::rebalanced ? NextStep::poll : NextStep::retry;
 }
-
-}  // namespace
 
 Status status_of(const Failure& failure) {
   if (!failure) return {};

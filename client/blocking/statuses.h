@@ -6,6 +6,7 @@
 
 namespace fencepost::client {
 
+NextStep next_step_of(const Problem& problem);
 Status status_of(const Failure& failure);
 // For the result of close(): a problem that only an open client could overcome gets this remedy.
 Failure after_closing(Failure failure, const char* remedy);
