@@ -61,6 +61,23 @@ TEST_CASE_METHOD(Scene, "A weaker producer sends its acks, and no producer id", 
   });
 }
 
+TEST_CASE("Each name in the settings selects its partitioner", "[porting]") {
+  const auto named = [](const std::string& name) {
+    const ClientSettings settings =
+        resolve_settings({.settings = {"bootstrap.servers=localhost:1", "partitioner=" + name}},
+                         ClientRole::producer);
+    REQUIRE_FALSE(settings.failure);
+    return settings.sender.partitioner;
+  };
+  CHECK(named("murmur2_random") == Partitioner::murmur2_random);
+  CHECK(named("murmur2") == Partitioner::murmur2);
+  CHECK(named("consistent_random") == Partitioner::consistent_random);
+  CHECK(named("consistent") == Partitioner::consistent);
+  CHECK(named("fnv1a_random") == Partitioner::fnv1a_random);
+  CHECK(named("fnv1a") == Partitioner::fnv1a);
+  CHECK(named("random") == Partitioner::random);
+}
+
 TEST_CASE_METHOD(Scene, "One error names all refused keys, and one warning all ignored ones",
                  "[porting]") {
   play([&] {
