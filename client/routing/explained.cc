@@ -43,6 +43,8 @@ std::string_view explanation(ErrorCode code) {
     case ErrorCode::transaction_abortable:
       return "the transaction is not open at its coordinator; it may have outlived "
              "transaction.timeout.ms";
+    case ErrorCode::unstable_offset_commit:
+      return "an open transaction has pending offsets; `fencepost probe` finds it";
     case ErrorCode::fenced_instance_id:
       return "another member has this group.instance.id";
     case ErrorCode::group_max_size_reached:
