@@ -57,6 +57,7 @@ class ExactlyOnceSession::State {
   Failure transact(Lock& lock, const Handler& handler, const std::vector<CommittedOffset>& offsets);
   void call_handler(Lock& lock, const Handler& handler);
   Failure recover(Lock& lock, const Problem& problem);
+  Failure fence_late_offsets(Lock& lock);
   void back_off(Lock& lock);
   void note_stop() {
     if (std::exchange(is_stopping_, true)) return;
@@ -75,6 +76,7 @@ class ExactlyOnceSession::State {
   std::optional<Backoff> backoff_;  // while transactions keep failing
   Instant cutoff_{};                // after stop()
   std::exception_ptr thrown_;       // by the handler
+  int fenced_offset_commits_ = 0;
   bool has_run_ = false;
   bool is_working_ = false;
   bool is_stopping_ = false;
@@ -103,6 +105,7 @@ Failure ExactlyOnceSession::State::run(const Handler& handler) {
 
 Failure ExactlyOnceSession::State::process_batches(Lock& lock, const Handler& handler) {
   while (!is_stopping_) {
+    if (Failure failure = fence_late_offsets(lock)) return failure;
     records_max_ =
         std::clamp<std::size_t>(records_max_, 1, runtime_.settings().receiver.poll_records_max);
     if (Failure failure = receiver_.poll(lock, batch_, idle_commit_delay, records_max_))
@@ -167,6 +170,20 @@ Failure ExactlyOnceSession::State::recover(Lock& lock, const Problem& problem) {
   if (!batch_.empty()) records_max_ = std::min(records_max_, batch_.size()) / 2;
   back_off(lock);
   return {};
+}
+
+// Before Kafka 4.0, a coordinator that refuses a late TxnOffsetCommit for its producer epoch also
+// forgets the pending offsets of that producer's current transaction. It checks the member first,
+// so a new member id makes the late request harmless.
+Failure ExactlyOnceSession::State::fence_late_offsets(Lock& lock) {
+  const int late = sender_.late_offset_commits();
+  if (std::exchange(fenced_offset_commits_, late) == late ||
+      runtime_.settings().receiver.membership.protocol == GroupProtocol::consumer)
+    return {};
+  runtime_.cluster().warn(
+      "late offsets",
+      "joining the group again, because a TxnOffsetCommit without a response may still arrive");
+  return receiver_.subscribe(lock, topics_, {});
 }
 
 void ExactlyOnceSession::State::back_off(Lock& lock) {

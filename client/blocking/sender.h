@@ -34,6 +34,7 @@ class Sender {
   // Keeps the first failure for commit() or flush().
   void note_failure(const Problem& problem);
 
+  [[nodiscard]] int late_offset_commits() const { return producer_.late_offset_commits(); }
   Runtime& runtime() { return runtime_; }
   DeliveryReports& reports() { return reports_; }
   void add_to(Statistics& statistics) const;

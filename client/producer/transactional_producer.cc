@@ -53,6 +53,7 @@ struct TransactionalProducer::State {
   bool needs_new_epoch = false;   // a copy of a request may still be on its way
   bool is_uncertain = false;      // an EndTxn of this decision may have taken effect untold
   bool has_stray_record = false;  // append() outside of a transaction, not told yet
+  int late_offset_commits = 0;
 
   RetryPolicy policy(const char* step) const {
     RetryPolicy policy;
@@ -156,7 +157,10 @@ Task<protocol::TxnOffsetCommitResponse> commit_offsets_once(std::shared_ptr<Stat
                     "the topic of " + to_string(lost->partition) + " is deleted or denied"};
   Result<protocol::TxnOffsetCommitResponse> response =
       co_await state->session->txn_offset_commit(std::move(group), std::move(offsets));
-  if (may_come_late(response)) state->needs_new_epoch = true;
+  if (may_come_late(response)) {
+    state->needs_new_epoch = true;
+    if (state->session->needs_add_partitions()) ++state->late_offset_commits;
+  }
   co_return response;
 }
 
@@ -254,6 +258,10 @@ TransactionalProducer::~TransactionalProducer() = default;
 
 bool TransactionalProducer::is_in_transaction() const {
   return state_->is_in_transaction();
+}
+
+int TransactionalProducer::late_offset_commits() const {
+  return state_->late_offset_commits;
 }
 
 std::int64_t TransactionalProducer::acknowledged_offset(const TopicPartition& partition) const {

@@ -86,6 +86,9 @@ class TransactionalProducer {
   asio::awaitable<void> shut_down();
 
   bool is_in_transaction() const;
+  // How many TxnOffsetCommit requests got no response below transaction version 2, and may still
+  // arrive.
+  int late_offset_commits() const;
   // After a flush(): the base offset of the partition's last acknowledged batch; -1 without one.
   std::int64_t acknowledged_offset(const TopicPartition& partition) const;
   // One request after another, for what this class does not do.
