@@ -71,6 +71,7 @@ void Assignment::seek(Partition& partition, Start start, std::int64_t offset) {
   follow_topic(partition);
   move(partition, start, offset);
   partition.is_sought = true;
+  partition.sought_at = runtime_.now();
 }
 
 void Assignment::set_paused(Partition& partition, bool is_paused) {
@@ -94,14 +95,19 @@ bool Assignment::follow_topic(Partition& partition) {
   if ((fetched.is_zero() || fetched == partition.topic_id) &&
       !runtime_.cluster().metadata().is_recreated(id.topic, partition.topic_id))
     return false;
-  runtime_.cluster().warn(
-      "recreated topic",
-      "topic " + id.topic + " was deleted and created again, so its positions start over");
+  warn_of_recreation(id.topic);
   partition.topic_id = {};
   partition.restart.reset();
   partition.committed = -1;
   move(partition, Start::committed);
   return true;
+}
+
+void Assignment::warn_of_recreation(const std::string& topic) {
+  topic_ids_.erase(topic);
+  runtime_.cluster().warn(
+      "recreated topic",
+      "topic " + topic + " was deleted and created again, so its positions start over");
 }
 
 void Assignment::rewind() {

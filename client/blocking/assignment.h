@@ -38,6 +38,7 @@ class Assignment {
     std::optional<CommittedOffset> stored;     // by store_offset()
     std::int64_t reported_end = -1;
     Instant not_before{};    // of the next attempt after a problem
+    Instant sought_at{};     // if is_sought
     Failure problem;         // for the next drain()
     bool is_ready = false;   // the application has to look at it
     bool is_queued = false;  // in ready_, where a move leaves it
@@ -89,6 +90,7 @@ class Assignment {
   void make_ready(const Pointer& partition, Failure problem = {});
   // Starts over if the topic has been recreated, and returns whether it has.
   bool follow_topic(Partition& partition);
+  void warn_of_recreation(const std::string& topic);
   // For a failed Fetch or ListOffsets; nothing if it is to be retried.
   [[nodiscard]] Failure lasting_problem(const char* api, const TopicPartition& id,
                                         const Result<protocol::ErrorCode>& result) const;
@@ -100,6 +102,7 @@ class Assignment {
   OffsetLister lister_;
   GroupMember group_;  // never joins
   std::map<TopicPartition, Pointer> partitions_;
+  std::map<std::string, Uuid> topic_ids_;  // kept when the group takes a deleted topic away
   std::deque<Pointer> ready_;
   bool is_subscribed_ = false;
   bool is_looking_up_committed_ = false;

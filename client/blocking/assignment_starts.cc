@@ -78,9 +78,12 @@ asio::awaitable<void> Assignment::look_up_committed() {
     if (ids.empty()) break;
     const Result<void> confirmed = co_await confirm_topic_ids(cluster, ids);
     for (const auto& [partition, moves] : waiting) {
-      const Uuid id = cluster.topic_id(partition->stream.partition().topic);
+      const std::string& topic = partition->stream.partition().topic;
+      const Uuid id = cluster.topic_id(topic);
       if (moves != partition->moves || id.is_zero() || std::exchange(partition->topic_id, id) == id)
         continue;
+      if (cluster.metadata().is_recreated(topic, topic_ids_[topic])) warn_of_recreation(topic);
+      topic_ids_[topic] = id;
       partition->restart.reset();
       partition->committed = -1;
     }

@@ -2,6 +2,7 @@
 // one cannot overtake a newer one.
 #pragma once
 
+#include <algorithm>
 #include <deque>
 
 #include "client/blocking/assignment.h"
@@ -36,6 +37,9 @@ class CommitQueue {
   // Waits for the asynchronous commits, and fails those that have no result at the deadline.
   void finish_async(Lock& lock, Instant deadline);
 
+  [[nodiscard]] bool has_offsets() const {
+    return std::ranges::any_of(commits_, [](const auto& it) { return !it->offsets.empty(); });
+  }
   [[nodiscard]] bool has_due_callback() const {
     return !callbacks_.empty() && callbacks_.front().commit->result.has_value();
   }

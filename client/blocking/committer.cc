@@ -23,6 +23,13 @@ std::pair<TopicPartition, ErrorCode> main_failure_of(
   return found;
 }
 
+// Whether the member's next epoch or generation is on its way, while it keeps its partitions. If
+// the group has dropped it instead, its next heartbeat ends the retries.
+bool awaits_generation(GroupProtocol group_protocol, ErrorCode code) {
+  if (group_protocol != GroupProtocol::cooperative) return code == ErrorCode::stale_member_epoch;
+  return code == ErrorCode::illegal_generation || code == ErrorCode::rebalance_in_progress;
+}
+
 void add_refusal(protocol::OffsetCommitResponse& response, const TopicPartition& id,
                  ErrorCode code) {
   auto& topic = response.topics.emplace_back();
@@ -65,13 +72,16 @@ RetryPolicy Committer::policy(const char* step, Instant deadline) const {
 
 asio::awaitable<Failure> Committer::commit(std::vector<CommittedOffset> offsets, Member member,
                                            Instant deadline) {
+  bool is_rebalancing = false;  // by the last attempt's response
   const Attempt<protocol::OffsetCommitResponse> attempt = [&](bool fresh_lookup) {
+    is_rebalancing = false;
     return commit_once(offsets, member, {.fresh_lookup = fresh_lookup, .deadline = deadline});
   };
   const auto code_of = [&](const protocol::OffsetCommitResponse& it) {
     const auto [id, code] = main_failure_of(it);
-    // A new member epoch is on its way in a heartbeat's response (KIP-848).
-    if (code == ErrorCode::stale_member_epoch) return ErrorCode::coordinator_load_in_progress;
+    is_rebalancing =
+        member && awaits_generation(runtime_.settings().receiver.membership.protocol, code);
+    if (is_rebalancing) return ErrorCode::coordinator_load_in_progress;
     if (!is_missing(code)) return code;
     // Only a partition that the metadata has is worth the wait for a restarted coordinator.
     const MetadataCache& metadata = runtime_.cluster().metadata();
@@ -83,7 +93,10 @@ asio::awaitable<Failure> Committer::commit(std::vector<CommittedOffset> offsets,
          runtime_.now() >= since + new_partition_delay_max);
     return is_gone ? ErrorCode::none : code;
   };
-  const RetryPolicy retries = policy("OffsetCommit", deadline);
+  RetryPolicy retries = policy("OffsetCommit", deadline);
+  retries.on_lasting_failure = [&, warn = retries.on_lasting_failure](const std::string& problem) {
+    warn(is_rebalancing ? "the group is rebalancing" : problem);
+  };
   const auto response = co_await run_with_retries(runtime_.clock(), retries,
                                                   runtime_.cluster().seed(), attempt, code_of);
   if (!response) co_return problem_of(Scope::call, response.error());

@@ -58,8 +58,7 @@ Failure Receiver::leave(Lock& lock, Duration timeout) {
   Failure failure;
   if (subscription_ != nullptr) {
     Subscription& it = *subscription_;
-    it.membership.poll();
-    it.stop();
+    stop_membership(lock, deadline);
     while (runtime_.wait(lock, deadline, [&it] { return it.has_news(); }) && !it.end)
       serve_rebalance(lock, deadline);
     if (!it.end) {
@@ -67,10 +66,14 @@ Failure Receiver::leave(Lock& lock, Duration timeout) {
       it.served.set();
       runtime_.group_cluster().interrupt();
       it.pending = Subscription::Rebalance{Change::lost, assignment_.partitions()};
-      if (!assignment_.is_empty()) serve_rebalance(lock, deadline);
+      serve_rebalance(lock, deadline);
       failure = Problem{.detail = "the consumer could not leave its group in time",
                         .remedy = "the group will remove it when its session expires",
                         .may_have_happened = true};
+      if (commits_.has_offsets()) {
+        failure->detail = "the consumer could not commit its offsets and leave its group in time";
+        failure->remedy = "the records since the last commit may be delivered again";
+      }
     }
     if (it.commit_failure) failure = it.commit_failure;
   } else if (auto_commit_at_.has_value()) {
@@ -82,9 +85,30 @@ Failure Receiver::leave(Lock& lock, Duration timeout) {
   return failure;
 }
 
+// The last commits of a member that is rejoining may need the generation of that round. So it gives
+// up its partitions first, and the round goes on for up to half of the time.
+void Receiver::stop_membership(Lock& lock, Instant deadline) {
+  subscription_->membership.poll();
+  if (subscription_->membership.is_rejoining()) {
+    apply(lock, {Change::revoked, assignment_.partitions()}, deadline,
+          [](Subscription& it) { it.stop(); });
+    runtime_.wait(lock, deadline - (deadline - runtime_.now()) / 2,
+                  [this] { return !commits_.has_offsets(); });
+  }
+  subscription_->stop();
+}
+
 void Receiver::serve_rebalance(Lock& lock, Instant deadline) {
+  apply(lock, *std::exchange(subscription_->pending, std::nullopt), deadline,
+        [](Subscription& it) { it.served.set(); });
+}
+
+void Receiver::apply(Lock& lock, Subscription::Rebalance rebalance, Instant deadline,
+                     void (*then)(Subscription&)) {
   Subscription& it = *subscription_;
-  auto [change, partitions] = *std::exchange(it.pending, std::nullopt);
+  auto& [change, partitions] = rebalance;
+  if (change != Change::assigned)
+    std::erase_if(partitions, [this](const TopicPartition& id) { return !assignment_.find(id); });
   // The session may have ended while the revocation waited for the application.
   if (change == Change::revoked && it.membership.newest_metadata().generation == unknown_generation)
     change = Change::lost;
@@ -100,24 +124,25 @@ void Receiver::serve_rebalance(Lock& lock, Instant deadline) {
     commits_.seal();
   }
   std::exception_ptr thrown;
-  if (callback) {
+  if (callback && !partitions.empty()) {
     it.in_callback = change;
     thrown = run_unlocked(lock, [&callback, &given = partitions] { callback(given); });
     it.in_callback.reset();
   }
   if (change == Change::revoked) {
     const bool commits = auto_commit_at_.has_value() && !thrown;
-    if (commits) it.commit_failure = await_seeks(lock, deadline);
+    if (const Failure failure = commits ? await_seeks(lock, deadline) : Failure())
+      it.commit_failure = failure;
     const auto commit =
         commits_.add(commits ? assignment_.positions(false) : std::vector<CommittedOffset>(),
                      member(), runtime_.now() + settings_.api_timeout);
-    commit->on_result = [waiting = subscription_](const Failure& failure) {
+    commit->on_result = [waiting = subscription_, then](const Failure& failure) {
       if (failure) waiting->commit_failure = failure;
-      waiting->served.set();
+      then(*waiting);
     };
     assignment_.remove(partitions);
   } else {
-    it.served.set();
+    then(it);
   }
   if (thrown) std::rethrow_exception(thrown);
 }

@@ -45,8 +45,11 @@ class Receiver {
   [[nodiscard]] Failure may_rebalance() const;
 
  private:
-  // The commits before a revocation run in the background, and the group waits for them.
+  void stop_membership(Lock& lock, Instant deadline);
   void serve_rebalance(Lock& lock, Instant deadline);
+  // The commits before a revocation run in the background, and `then` waits for them.
+  void apply(Lock& lock, Subscription::Rebalance rebalance, Instant deadline,
+             void (*then)(Subscription&));
   [[nodiscard]] bool may_deliver() const;
 
   // In receiver_commits.cc.

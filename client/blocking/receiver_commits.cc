@@ -77,8 +77,12 @@ Failure Receiver::store(CommittedOffset offset) {
 }
 
 // A seek gets half of the time, so that one partition cannot prevent the commit of the others.
+// Once it has had that time, later commits pause only for as long as a caller's retry should.
 Failure Receiver::await_seeks(Lock& lock, Instant deadline) {
-  runtime_.wait(lock, deadline - (deadline - runtime_.now()) / 2, [this] {
+  Instant until = runtime_.now() + settings_.membership.retry_backoff;
+  for (const Assignment::Partition* it : assignment_.unfinished_seeks())
+    until = std::max(until, it->sought_at + settings_.api_timeout / 2);
+  runtime_.wait(lock, std::min(until, deadline - (deadline - runtime_.now()) / 2), [this] {
     return std::ranges::all_of(assignment_.unfinished_seeks(), &Assignment::Partition::is_ready);
   });
   const auto unfinished = assignment_.unfinished_seeks();

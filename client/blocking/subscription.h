@@ -34,7 +34,7 @@ struct Subscription {
   std::optional<Change> in_callback;
   std::optional<Result<void>> end;
   Failure denial;          // for the next poll()
-  Failure commit_failure;  // of the automatic commit when partitions were last taken away
+  Failure commit_failure;  // of an automatic commit before partitions went; not reported yet
   int losses = 0;
   bool is_abandoned = false;  // nobody serves its callbacks any more
 };

@@ -69,6 +69,7 @@ asio::awaitable<void> give_up_all(MembershipPointer state) {
 // One JoinGroup and SyncGroup. Errors: refused for good.
 asio::awaitable<void> join_round(MembershipPointer state, Result<RoundEnd>* end) {
   state->is_in_join_round = true;
+  state->is_rejoining = !state->owned.empty();
   state->member.set_options(state->options.member);
   state->member.set_owned(state->owned);
   const MemberOverrides overrides{.call = state->next_call()};
@@ -76,6 +77,8 @@ asio::awaitable<void> join_round(MembershipPointer state, Result<RoundEnd>* end)
   *end = meaning_of(*state, "JoinGroup", joined);
   if (end->ok() && state->is_stopping) *end = RoundEnd::failed;
   if (end->ok() && **end == RoundEnd::stable) {
+    // Plain commits need this generation even if the next round overtakes its SyncGroup.
+    if (state->is_rejoining) state->newest_generation = state->member.generation();
     state->asked_at = state->cluster.clock().now();
     const Result<protocol::SyncGroupResponse> synced = co_await state->member.sync_group();
     *end = meaning_of(*state, "SyncGroup", synced);

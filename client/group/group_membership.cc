@@ -77,6 +77,7 @@ void MembershipState::grant(const std::string& member_id, std::int32_t generatio
   if (member_id != shown.member_id) granted.clear();
   shown.member_id = member_id;
   newest_generation = generation;
+  is_rejoining = false;
   for (const TopicPartition& it : assignment) granted[it] = generation;
   update_shown_generation();
 }
@@ -260,6 +261,10 @@ GroupMetadata GroupMembership::newest_metadata() const {
 bool GroupMembership::is_confirmed() const {
   return state_->newest_generation != unknown_generation &&
          state_->cluster.clock().now() < state_->confirmed_at + state_->session_timeout();
+}
+
+bool GroupMembership::is_rejoining() const {
+  return state_->is_rejoining && !state_->is_stopping;
 }
 
 protocol::ErrorCode GroupMembership::refusal() const {

@@ -91,6 +91,9 @@ class GroupMembership {
   // Whether the coordinator has confirmed this member within the session timeout. Otherwise its
   // partitions may be another's. They are lost when a request fails after that time.
   bool is_confirmed() const;
+  // Whether a cooperative member is between two assignments and still has partitions. stop() then
+  // abandons the round, so a commit in on_revoked may have a generation that is over.
+  bool is_rejoining() const;
   // The code with which the coordinator has refused this member for good.
   protocol::ErrorCode refusal() const;
   // How often the group has been joined.

@@ -34,8 +34,9 @@ struct MembershipState {
   std::unique_ptr<Event> woken;  // made when run() begins: only then is there an executor
   bool is_stopping = false;
   bool is_in_join_round = false;  // waiting for others, perhaps for long
-  bool fresh_lookup = false;      // the last answer was none of the coordinator's
-  std::optional<Error> failure;   // of a callback
+  bool is_rejoining = false;     // from a JoinGroup with owned partitions until the next assignment
+  bool fresh_lookup = false;     // the last answer was none of the coordinator's
+  std::optional<Error> failure;  // of a callback
   int joins = 0;
   // For each partition, the newest generation whose assignment contained it.
   std::map<TopicPartition, std::int32_t> granted;
@@ -93,6 +94,7 @@ struct MembershipState {
   }
   void show_nothing() {
     shown.generation = newest_generation = unknown_generation;
+    is_rejoining = false;
     granted.clear();
     shown.member_id.clear();
   }
