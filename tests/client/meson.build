@@ -67,6 +67,7 @@ test('client simulation twice', client_simulation, timeout: 120,
 test('client in virtual time', executable('virtual_time_test', files(
   'behaviours_test.cc',
   'billing_test.cc',
+  'commits_test.cc',
   'porting_test.cc',
   'service_test.cc',
 ), override_options: unoptimised, link_with: [test_main, client_world],

@@ -27,7 +27,9 @@ class Reader {
       if (dice_.one_in(2)) make_random_call();
     }
     const Duration timeout = milliseconds(dice_.one_in(4) ? 5 : 3'000);
-    (void)call("Consumer::close", timeout, [&] { return consumer_.close(in_ms(timeout)); });
+    const Instant patient_until = actor_.instance.now() + std::min(timeout, api_timeout_) / 4;
+    check_commit(call("Consumer::close", timeout, [&] { return consumer_.close(in_ms(timeout)); }),
+                 patient_until);
     actor_.require(commits_ended_ == commits_begun_, "commit callback", "close() has left one out");
   }
 
@@ -163,7 +165,20 @@ class Reader {
   }
 
   Status commit() {
-    return actor_.call("Consumer::commit", api_timeout_, [&] { return consumer_.commit(); });
+    const Instant patient_until = actor_.instance.now() + api_timeout_ / 4;
+    Status status =
+        actor_.call("Consumer::commit", api_timeout_, [&] { return consumer_.commit(); });
+    check_commit(status, patient_until);
+    return status;
+  }
+
+  // A rebalance that the member takes part in may delay its commit, but not refuse it outright.
+  void check_commit(const Status& status, Instant patient_until) const {
+    const bool is_refused = status.error_code == protocol::ErrorCode::illegal_generation ||
+                            status.error_code == protocol::ErrorCode::rebalance_in_progress;
+    actor_.require(
+        !is_refused || actor_.plan.is_disturbed() || actor_.instance.now() >= patient_until,
+        "commit in a rebalance", status.text);
   }
 
   void work_calmly() {
