@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "client/group/offset_topics.h"
+
 namespace fencepost::client {
 
 namespace {
@@ -110,6 +112,7 @@ asio::awaitable<void> LeaderFetch::round() {
   fetcher_.evict_paused();
   follow_metadata();
   update_session();
+  if (resumes_by_name()) co_await confirm_topics();
   if (stream_count_ == 0) co_return;
   if (session_.wants_nothing() && unvalidated_.empty()) {
     co_await work_.wait();
@@ -162,6 +165,24 @@ void LeaderFetch::update_session() {
     else
       unanswered_.erase(partition);
   }
+}
+
+// Before Kafka 3.1, a Fetch has no topic ids. A stream that has been out of the session, paused or
+// refused for example, may have missed that its topic was deleted and created again.
+bool LeaderFetch::resumes_by_name() const {
+  return (!unanswered_.empty() || !unvalidated_.empty()) && connection_ != nullptr &&
+         connection_->versions_of(protocol::ApiKey::fetch).last <= fetch_before_topic_ids;
+}
+
+asio::awaitable<void> LeaderFetch::confirm_topics() {
+  std::vector<TopicPartition> partitions;
+  for (const auto& [partition, member] : members_)
+    if (member.stream != nullptr && !member.stream->cursor.leader().topic_id.is_zero())
+      partitions.push_back(partition);
+  const Result<void> confirmed = co_await confirm_topic_ids(fetcher_.cluster, partitions);
+  if (!confirmed) fail_all(confirmed.error());
+  follow_metadata();
+  update_session();
 }
 
 asio::awaitable<void> LeaderFetch::connect() {

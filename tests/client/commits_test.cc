@@ -101,9 +101,36 @@ TEST_CASE_METHOD(CommitScene, "A member warns of a recreated topic, however long
     poll_for(3s, {&consumer});
     must(consumer.admin().delete_topic("one"));
     poll_for(seconds * 1s, {&consumer});
-    must(consumer.admin().create_topic({"one"}));
+    must(consumer.admin().create_topic({"one", 1, 3}));
     poll_for(8s, {&consumer});
     CHECK(warnings.find("topic one was deleted and created again") != std::string::npos);
+  });
+}
+
+TEST_CASE_METHOD(CommitScene, "A position does not carry over to a topic recreated in a pause",
+                 "[commits]") {
+  brokers.era = minibroker::find_era(GENERATE("2.8", "4.4")).value();
+  CAPTURE(brokers.era.name);
+  play([&] {
+    write({"a"});
+    Consumer consumer(options({"metadata.max.age.ms=300000"}));
+    must(consumer.assign({one_0}));
+    CHECK(read(consumer).size() == 1);
+    must(consumer.pause(one_0));
+    write({"b"});  // the stream stops fetching once it has this
+    const int leader = leader_of("one");
+    const Admin admin(options());
+    // Another leader would give the recreation away.
+    for (bool is_first = true; is_first || leader_of("one") != leader; is_first = false) {
+      self->sleep(2s);
+      must(admin.delete_topic("one"));
+      must(admin.create_topic({"one", 1, 3}));
+    }
+    write({"x", "y", "z"});
+    must(consumer.resume(one_0));
+    Strings values = read(consumer);
+    std::erase(values, "b");
+    CHECK(values == Strings{"x", "y", "z"});
   });
 }
 
