@@ -112,7 +112,6 @@ asio::awaitable<void> LeaderFetch::round() {
   fetcher_.evict_paused();
   follow_metadata();
   update_session();
-  if (resumes_by_name()) co_await confirm_topics();
   if (stream_count_ == 0) co_return;
   if (session_.wants_nothing() && unvalidated_.empty()) {
     co_await work_.wait();
@@ -165,24 +164,6 @@ void LeaderFetch::update_session() {
     else
       unanswered_.erase(partition);
   }
-}
-
-// Before Kafka 3.1, a Fetch has no topic ids. A stream that has been out of the session, paused or
-// refused for example, may have missed that its topic was deleted and created again.
-bool LeaderFetch::resumes_by_name() const {
-  return (!unanswered_.empty() || !unvalidated_.empty()) && connection_ != nullptr &&
-         connection_->versions_of(protocol::ApiKey::fetch).last <= fetch_before_topic_ids;
-}
-
-asio::awaitable<void> LeaderFetch::confirm_topics() {
-  std::vector<TopicPartition> partitions;
-  for (const auto& [partition, member] : members_)
-    if (member.stream != nullptr && !member.stream->cursor.leader().topic_id.is_zero())
-      partitions.push_back(partition);
-  const Result<void> confirmed = co_await confirm_topic_ids(fetcher_.cluster, partitions);
-  if (!confirmed) fail_all(confirmed.error());
-  follow_metadata();
-  update_session();
 }
 
 asio::awaitable<void> LeaderFetch::connect() {
@@ -273,6 +254,18 @@ protocol::FetchRequest LeaderFetch::make_request(int version, Duration wait,
   return request;
 }
 
+// Before Kafka 3.1, a Fetch has no topic ids, so a response may come from a new topic of the same
+// name. Such a stream leaves the session here, and its part of the response is ignored.
+Task<void> LeaderFetch::confirm_topics() {
+  std::vector<TopicPartition> partitions;
+  for (const auto& [partition, member] : members_)
+    if (member.stream != nullptr && !member.stream->cursor.leader().topic_id.is_zero())
+      partitions.push_back(partition);
+  Result<void> confirmed = co_await confirm_topic_ids(fetcher_.cluster, partitions);
+  if (!fetcher_.is_stopped) follow_metadata();
+  co_return confirmed;
+}
+
 asio::awaitable<void> LeaderFetch::fetch(Allowance allowance) {
   CallOptions call;
   if (session_.needs_topic_names()) call.version_max = fetch_before_topic_ids;
@@ -292,8 +285,13 @@ asio::awaitable<void> LeaderFetch::fetch(Allowance allowance) {
   const Instant sent_at = fetcher_.cluster.clock().wall_time();
   Result<protocol::FetchResponse> response =
       co_await connection_->call_exactly(std::move(request), *version, call);
-  fetcher_.budget.reserved -= allowance.bytes;
   waits_until_.reset();
+  if (response.ok() && !response->responses.empty() &&
+      connection_->versions_of(protocol::ApiKey::fetch).last <= fetch_before_topic_ids) {
+    const Result<void> confirmed = co_await confirm_topics();
+    if (!confirmed) response = confirmed.error();
+  }
+  fetcher_.budget.reserved -= allowance.bytes;
   const bool was_interrupted = std::exchange(is_interrupted_, false);
   if (!response) {
     session_.lose();

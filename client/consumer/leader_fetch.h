@@ -51,8 +51,7 @@ class LeaderFetch {
 
   // Requests, in leader_fetch.cc.
   asio::awaitable<void> round();
-  [[nodiscard]] bool resumes_by_name() const;
-  asio::awaitable<void> confirm_topics();
+  Task<void> confirm_topics();
   asio::awaitable<void> connect();
   asio::awaitable<void> validate();
   asio::awaitable<void> fetch(Allowance allowance);

@@ -17,7 +17,8 @@ class CommitScene : public Scene {
     return sum;
   }
   void hold(FaultAction action, ApiKey key) {
-    cluster().faults().add({.action = action, .name = "held", .api_key = key, .count = 1});
+    cluster().faults().add(
+        {.action = action, .name = "held", .api_key = key, .client_id = "test", .count = 1});
   }
   void await_held() {
     while (cluster().held_count("held") == 0) self->sleep(1ms);
@@ -107,16 +108,20 @@ TEST_CASE_METHOD(CommitScene, "A member warns of a recreated topic, however long
   });
 }
 
-TEST_CASE_METHOD(CommitScene, "A position does not carry over to a topic recreated in a pause",
+TEST_CASE_METHOD(CommitScene, "A position does not carry over to a topic recreated unseen",
                  "[commits]") {
   brokers.era = minibroker::find_era(GENERATE("2.8", "4.4")).value();
-  CAPTURE(brokers.era.name);
+  const bool pauses = GENERATE(true, false);
+  CAPTURE(brokers.era.name, pauses);
   play([&] {
     write({"a"});
-    Consumer consumer(options({"metadata.max.age.ms=300000"}));
+    Consumer consumer(options({"metadata.max.age.ms=300000", "request.timeout.ms=60000"}));
     must(consumer.assign({one_0}));
     CHECK(read(consumer).size() == 1);
-    must(consumer.pause(one_0));
+    if (pauses)
+      must(consumer.pause(one_0));
+    else
+      hold(FaultAction::hold, ApiKey::fetch);
     write({"b"});  // the stream stops fetching once it has this
     const int leader = leader_of("one");
     const Admin admin(options());
@@ -127,6 +132,7 @@ TEST_CASE_METHOD(CommitScene, "A position does not carry over to a topic recreat
       must(admin.create_topic({"one", 1, 3}));
     }
     write({"x", "y", "z"});
+    release();
     must(consumer.resume(one_0));
     Strings values = read(consumer);
     std::erase(values, "b");
