@@ -77,7 +77,7 @@ Failure Receiver::store(CommittedOffset offset) {
 }
 
 // A seek gets half of the time, so that one partition cannot prevent the commit of the others.
-// Once it has had that time, later commits pause only for as long as a caller's retry should.
+// After that, a commit waits only for one retry backoff, so that a caller's loop does not spin.
 Failure Receiver::await_seeks(Lock& lock, Instant deadline) {
   Instant until = runtime_.now() + settings_.membership.retry_backoff;
   for (const Assignment::Partition* it : assignment_.unfinished_seeks())

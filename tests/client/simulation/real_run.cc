@@ -153,7 +153,7 @@ Findings run_on_brokers(std::uint64_t seed, const std::string& bootstrap,
     inspector.create(it);
     for (int i = 0; i < it.partition_count; ++i) history.available.insert({it.name, i});
   }
-  // CreateTopics returns before the brokers have the topic, by seconds if they have just started.
+  // CreateTopics can return before the brokers have the topic.
   for (const TopicPartition& it : history.available) inspector.read(it);
   const auto warn = [&options](const std::string& text) {
     if (options.trace) options.trace(text);
