@@ -21,6 +21,7 @@
 #include "tools/commands/course.h"
 #include "tools/commands/decode.h"
 #include "tools/commands/encode.h"
+#include "tools/commands/examples.h"
 #include "tools/commands/explore.h"
 #include "tools/commands/grade.h"
 #include "tools/commands/help.h"
@@ -90,14 +91,16 @@ int main(int argc, char** argv) {
       "  fencepost check --input in --output out -- YOUR_PROGRAM\n"
       "  fencepost probe --bootstrap HOST:PORT --group STUCK_GROUP\n"
       "  fencepost course");
+  const std::vector<std::string> arguments = command_arguments(argc, argv);
   try {
-    std::vector<std::string> arguments = command_arguments(argc, argv);
     if (const std::optional<int> replied = reply_to_command_name(app, arguments))
       return exit_code_with_output(*replied);
-    std::ranges::reverse(arguments);  // as CLI11 takes them
-    app.parse(std::move(arguments));
+    app.parse(std::vector(arguments.rbegin(), arguments.rend()));  // CLI11 takes them in reverse
+    if (exit_code == exit_wrong_input && is_shorter_than_examples(arguments))
+      show_examples(arguments);
   } catch (const CLI::ParseError& error) {
-    return exit_code_with_output(app.exit(error) == 0 ? exit_held : exit_wrong_input);
+    exit_code = app.exit(error) == 0 ? exit_held : exit_wrong_input;
+    if (exit_code == exit_wrong_input) show_examples(arguments);
   } catch (const std::system_error&) {
     // So does fmt::print() end when the standard output takes no more.
     if (std::ferror(stdout) == 0) throw;

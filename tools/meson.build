@@ -91,6 +91,7 @@ tools_sources += files(
   'commands/course.cc',
   'main.cc',
   'commands/help.cc',
+  'commands/examples.cc',
   'commands/probe.cc',
   'commands/recover.cc',
   'commands/run.cc',

@@ -9,15 +9,18 @@ import fcntl
 import os
 import pty
 import re
+import shlex
 import struct
 import subprocess
 import sys
+import tempfile
 import termios
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 sys.path[:0] = [str(ROOT / "tests/interop"), str(ROOT / "tools/packaging")]
 import cases
+from cluster_process import ClusterProcess
 from command_help import read_commands
 
 COLOUR = re.compile(r"\x1b\[[0-9;]*m")
@@ -87,6 +90,56 @@ def typos_get_a_suggestion(fencepost):
     assert r"unknown command '\x1b[2Jzzzzzz'" in strange and "did you mean" not in strange
 
 
+def examples_after(fencepost, typed):
+    result = piped(fencepost, *typed.split())
+    assert (result.returncode, result.stdout) == (2, ""), result
+    return re.findall(r"^Example: fencepost (.*)", result.stderr, re.MULTILINE)
+
+
+def leaf_commands(fencepost):
+    commands = read_commands(Path(fencepost))
+    return [it.name.removeprefix("fencepost ") for it in commands if not it.subcommands]
+
+
+def missing_arguments_get_an_example(fencepost):
+    for name in leaf_commands(fencepost):
+        needs_none = name in ("serve", "course", "labs", "api")
+        examples = examples_after(fencepost, name + " --unknown" * needs_none)
+        assert examples and all(f"{it} ".startswith(name + " ") for it in examples), name
+    assert any("--include-topics" in it for it in examples_after(fencepost, "probe --topic"))
+    assert " -- " in examples_after(fencepost, "check --input in --output out relay --fast")[0]
+    assert examples_after(fencepost, "recover state-0")
+    assert not examples_after(fencepost, "run no-such-file.yaml")
+
+
+def exit_code_of_example(fencepost, example, bootstrap, folder):
+    """Returns None for a command that still runs after two seconds."""
+    words = shlex.split(example.replace("127.0.0.1:9092", bootstrap))
+    if words[0] in ("serve", "course"):
+        words += ["--port", "0"]
+    quiet = {"stdin": subprocess.DEVNULL, "stdout": subprocess.DEVNULL}
+    environment = {**os.environ, "TMPDIR": folder}
+    with subprocess.Popen([fencepost, *words], cwd=folder, env=environment, **quiet) as process:
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            return process.wait(2)
+        process.kill()
+    return None
+
+
+def examples_are_accepted(fencepost):
+    cluster = ClusterProcess(fencepost, *examples_after(fencepost, "serve -?")[-1].split()[1:])
+    bootstrap = "{}:{}".format(*cluster.address)
+    with tempfile.TemporaryDirectory() as folder:
+        Path(folder, "relay.py").touch()
+        for name in leaf_commands(fencepost):
+            for example in examples_after(fencepost, name + " --unknown"):
+                code = exit_code_of_example(fencepost, example, bootstrap, folder)
+                # The cluster has no group or transaction, and an empty relay.py is inconclusive.
+                allowed = {"probe": 1, "txn": 1, "check": 3}.get(name.split()[0])
+                assert code in (None, 0, allowed), (example, code)
+    cluster.end()
+
+
 def every_help_fits(fencepost):
     commands = {it.name: it for it in read_commands(Path(fencepost))}
     assert {"fencepost check", "fencepost txn list", "fencepost bench"} <= commands.keys()
@@ -148,6 +201,8 @@ if __name__ == "__main__":
             ("no arguments and `help` list the commands by who needs them", help_is_grouped),
             ("`help COMMAND` equals `COMMAND --help`", help_names_a_command),
             ("a mistyped command or option gets the nearest name", typos_get_a_suggestion),
+            ("a command without its arguments shows an example", missing_arguments_get_an_example),
+            ("every command accepts its examples", examples_are_accepted),
             ("every help page fits 80 columns, and loses no word", every_help_fits),
             ("reports fit the terminal, and lose no word", reports_fit),
             ("the crash table becomes blocks on a narrow terminal", crash_table_fits),
