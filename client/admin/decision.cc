@@ -160,10 +160,6 @@ bool favors_commit(Decision decision) {
   return decision == Decision::committed || decision == Decision::probably_committed;
 }
 
-bool favors_abort(Decision decision) {
-  return decision == Decision::aborted || decision == Decision::probably_aborted;
-}
-
 DecisionFinding infer_decision(const HangingTransaction& hanging, const OpenRecords& records,
                                const Result<ProducerHistory>& history, int transaction_version) {
   if (hanging.reason.empty()) {

@@ -16,7 +16,6 @@ enum class Decision { unknown, committed, probably_committed, probably_aborted, 
 
 std::string_view to_string(Decision decision);
 bool favors_commit(Decision decision);
-bool favors_abort(Decision decision);
 
 struct DecisionFinding {
   Decision decision = Decision::unknown;

@@ -1,5 +1,5 @@
-// Finds the transactions that block a consumer group: those with pending offsets of the group
-// (KIP-447), and those that it has reached in a partition. group_lag.h also explains the lag.
+// The transactions that block a consumer group: those with pending offsets of the group
+// (KIP-447), and those that it has reached in a partition. group_lag.h finds them.
 #pragma once
 
 #include <optional>
@@ -26,11 +26,5 @@ struct GroupBlockers {
 
 // Whether it is certain that no coordinator will end the transaction.
 bool is_hanging(const HangingTransaction& transaction);
-
-// Checks `assigned` and every partition with a committed or pending offset. A transaction counts
-// only if it stays open for a second, so a healthy stream of short ones blocks nothing. Identifying
-// the transaction behind unstable offsets needs READ on __consumer_offsets.
-Task<GroupBlockers> find_group_blockers(ClusterClient& cluster, std::string group,
-                                        std::set<TopicPartition> assigned);
 
 }  // namespace fencepost::client

@@ -87,7 +87,9 @@ struct GroupLag {
 };
 
 // Checks the assigned partitions and those with a committed or pending offset. It takes a second
-// longer when a transaction is open. Errors: those of fetch_committed_offsets().
+// longer when a transaction is open. A transaction blocks only if it stays open for that second.
+// Identifying the one behind unstable offsets needs READ on __consumer_offsets. Errors: refused,
+// and those of a call after the request timeout.
 Task<GroupLag> measure_group_lag(ClusterClient& cluster, std::string group,
                                  GroupLagOptions options);
 

@@ -5,7 +5,6 @@
 
 #include "client/admin/open_transaction.h"
 #include "client/admin/partitions.h"
-#include "client/admin/pending_offsets.h"
 #include "protocol/coordinator_partition.h"
 
 namespace fencepost::client {
@@ -74,19 +73,6 @@ Task<SampledGroups> sample_groups(ClusterClient& cluster, std::vector<GroupQuery
   co_return sample;
 }
 
-Task<GroupSample> sample_group(ClusterClient& cluster, std::string group,
-                               std::set<TopicPartition> assigned) {
-  std::vector<GroupQuery> groups(1);
-  groups.front().group = group;
-  groups.front().options.assigned = std::move(assigned);
-  Result<SampledGroups> sample = co_await sample_groups(cluster, groups, SampleDepth::coordinators);
-  if (!sample) co_return sample.error();
-  if (!sample->committed.front()) co_return sample->committed.front().error();
-  sample->logs.committed = *sample->committed.front();
-  sample->logs.offsets_log = sample->offsets_log_of(group);
-  co_return std::move(sample->logs);
-}
-
 asio::awaitable<void> search_logs_instead(ClusterClient& cluster, TopicPartition partition,
                                           GroupSample* sample, ReadBudget* budget) {
   const auto failure = sample->unsearched.find(partition);
@@ -105,13 +91,6 @@ asio::awaitable<void> search_logs_instead(ClusterClient& cluster, TopicPartition
     const auto checked = co_await check_hanging(cluster, partition, it, age_min, now_ms, budget);
     if (checked.ok()) sample->open[partition].emplace(it.current_txn_start_offset, *checked);
   }
-}
-
-Task<std::set<TopicPartition>> read_pending_offsets(ClusterClient& cluster, std::string group,
-                                                    HangingTransaction transaction) {
-  PendingOffsets pending = co_await scan_pending_offsets(cluster, std::move(transaction), nullptr);
-  if (pending.failure) co_return *pending.failure;
-  co_return pending.by_group[group];
 }
 
 }  // namespace fencepost::client

@@ -19,20 +19,14 @@ namespace fencepost::client {
 using TransactionsByStart = std::map<std::int64_t, HangingTransaction>;
 
 struct GroupSample {
-  CommittedOffsets committed;
   BoundsByPartition bounds;
-  TopicPartition offsets_log;  // the group's partition of __consumer_offsets; -1 if not known
   std::map<TopicPartition, TransactionsByStart> open;
   std::map<TopicPartition, Error> unsearched;  // why their open transactions are not known
 };
 
-// Errors: those of fetch_committed_offsets() and list_log_bounds().
-Task<GroupSample> sample_group(ClusterClient& cluster, std::string group,
-                               std::set<TopicPartition> assigned);
-
 struct SampledGroups {
   std::vector<Result<CommittedOffsets>> committed;  // of each group, in order
-  // The bounds and open transactions of all their partitions. Its `committed` is empty.
+  // The bounds and open transactions of all their partitions.
   GroupSample logs;
   std::int32_t offsets_log_count = 0;  // 0 if it is not known
 
@@ -50,10 +44,5 @@ Task<SampledGroups> sample_groups(ClusterClient& cluster, std::vector<GroupQuery
 // brokers lack the APIs of KIP-664.
 asio::awaitable<void> search_logs_instead(ClusterClient& cluster, TopicPartition partition,
                                           GroupSample* sample, ReadBudget* budget = nullptr);
-
-// Reads for which partitions a transaction in the offsets log has offsets of the group. Errors are
-// those of scan_log().
-Task<std::set<TopicPartition>> read_pending_offsets(ClusterClient& cluster, std::string group,
-                                                    HangingTransaction transaction);
 
 }  // namespace fencepost::client

@@ -151,18 +151,4 @@ asio::awaitable<void> read_lags(ClusterClient& cluster, std::vector<LagReading*>
   co_await run_concurrently(jobs.size(), job);
 }
 
-Task<LagCounts> count_lag(ClusterClient& cluster, TopicPartition partition, std::int64_t begin,
-                          std::int64_t end, std::int64_t bytes_max, Instant deadline) {
-  LagReading reading;
-  reading.partition = std::move(partition);
-  reading.positions.insert(begin);
-  reading.end = end;
-  // It fetches at least once.
-  ReadBudget budget{std::max<std::int64_t>(bytes_max, 1)};
-  const Instant until = std::max(deadline, cluster.clock().now() + milliseconds(100));
-  const std::vector<LagReading*> readings(1, &reading);
-  co_await read_lags(cluster, readings, &budget, until);
-  co_return reading.counts.at(begin);
-}
-
 }  // namespace fencepost::client

@@ -46,10 +46,4 @@ struct LagReading {
 asio::awaitable<void> read_lags(ClusterClient& cluster, std::vector<LagReading*> readings,
                                 ReadBudget* budget, Instant deadline);
 
-// Counts the offsets from `begin` up to `end`, which must not exceed the last stable offset. If the
-// range does not fit into `bytes_max` or the time until `deadline`, it is sampled. A broker always
-// returns a whole batch, so the last one may exceed the limit. Errors are as in read_lags().
-Task<LagCounts> count_lag(ClusterClient& cluster, TopicPartition partition, std::int64_t begin,
-                          std::int64_t end, std::int64_t bytes_max, Instant deadline);
-
 }  // namespace fencepost::client

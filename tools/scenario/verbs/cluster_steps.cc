@@ -210,10 +210,6 @@ ClusterStepResult perform_cluster_step(Cluster& cluster, const Step& step, Insta
   return perform_cluster_step(faults, step);
 }
 
-bool has_never_happened(Cluster& cluster, const PlannedFault& fault) {
-  return SimulatedFaults(cluster, {}).cancel(fault);
-}
-
 void check_cluster_step(const Scenario& scenario, const Step& step, Mistakes& mistakes) {
   const bool is_error = tools::find_message_fault(step.verb->name) == FaultAction::error;
   if (const auto name = step.arguments.text("api")) {

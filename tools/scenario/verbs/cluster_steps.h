@@ -28,9 +28,6 @@ bool is_cluster_step(const VerbSpec& verb);
 ClusterStepResult perform_cluster_step(minibroker::Cluster& cluster, const Step& step, Instant now);
 ClusterStepResult perform_cluster_step(FaultTarget& cluster, const Step& step);
 
-// Takes the fault back. True when it has never happened; one that was released counts as happened.
-bool has_never_happened(minibroker::Cluster& cluster, const PlannedFault& fault);
-
 // What is wrong with the arguments of a cluster step: an unknown API, cut point or error, and
 // brokers, topics, actors and transactional ids that the file does not have.
 void check_cluster_step(const Scenario& scenario, const Step& step, Mistakes& mistakes);
