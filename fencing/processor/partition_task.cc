@@ -9,7 +9,7 @@ namespace fencepost::fencing {
 
 namespace {
 
-constexpr Duration retry_backoff = milliseconds(100);
+constexpr Duration group_poll_interval = milliseconds(100);
 constexpr Duration repair_backoff = std::chrono::seconds(1);
 constexpr Duration group_wait_max = std::chrono::seconds(5);
 constexpr Duration paused_lag_interval = std::chrono::seconds(10);
@@ -82,7 +82,7 @@ client::Task<void> PartitionTask::run() {
     if (is_owned)
       recovery_.begin();
     else if (!failure_)
-      co_await back_off(retry_backoff);
+      co_await back_off();
   }
   if (owns_services_) co_await services_->fetcher.shut_down();
   if (owns_services_) co_await services_->refetcher.shut_down();
@@ -100,15 +100,21 @@ void PartitionTask::stop(bool is_lost) {
   job_.recall();
 }
 
-asio::awaitable<void> PartitionTask::back_off(Duration pause) {
+asio::awaitable<void> PartitionTask::back_off() {
+  const Instant now = clock_.now();
+  if (!backoff_ || live_().generation == client::unknown_generation)
+    backoff_.emplace(client::RetryPolicy(), now, services_->cluster.seed());
+  return sleep(backoff_->next(now) - now);
+}
+
+asio::awaitable<void> PartitionTask::sleep_with_jitter(Duration pause) {
   const Instant now = clock_.now();
   return sleep(client::Backoff({.backoff_first = pause}, now, services_->cluster.seed()).next(now) -
                now);
 }
 
 asio::awaitable<void> PartitionTask::sleep(Duration duration) {
-  const Instant until = clock_.now() + duration;
-  co_await client::wait_until(stopping_, clock_, until);
+  co_await client::wait_until(stopping_, clock_, clock_.now() + duration);
 }
 
 // The input may have grown before the snapshot topic. A permanent error shows in the takeover.
@@ -172,6 +178,7 @@ void PartitionTask::after_failed_takeover(const Error& error, const ProcessorEve
 // Returns when the task stops, or when the table can no longer be trusted.
 asio::awaitable<void> PartitionTask::process() {
   activity_ = Activity::folding;
+  backoff_.reset();
   ++services_->counters.partitions;
   flusher_.publish_position();
   reporter_.set_phase(PartitionPhase::running);
@@ -179,13 +186,14 @@ asio::awaitable<void> PartitionTask::process() {
   while (!is_stopping() && next != Next::take_over) {
     const client::GroupMetadata shown = live_();
     next = co_await step();
-    if (next == Next::back_off) co_await back_off(retry_backoff);
-    if (next == Next::wait_for_repair) co_await back_off(repair_backoff);
+    if (next != Next::back_off) backoff_.reset();
+    if (next == Next::back_off) co_await back_off();
+    if (next == Next::wait_for_repair) co_await sleep_with_jitter(repair_backoff);
     // A stale owner that kept trying would fence the valid one again and again.
     const Instant deadline = clock_.now() + group_wait_max;
     while (next == Next::wait_for_group && !is_stopping() && live_() == shown &&
            clock_.now() < deadline)
-      co_await back_off(retry_backoff);
+      co_await sleep_with_jitter(group_poll_interval);
   }
   if (next != Next::take_over && !is_lost_ && services_->topics.input_partitions() > 0)
     co_await flush(true);

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "client/consumer/partition_reader.h"
+#include "client/routing/retry.h"
 #include "fencing/processor/clock_watch.h"
 #include "fencing/processor/input_watch.h"
 #include "fencing/processor/partition_flush.h"
@@ -72,7 +73,9 @@ class PartitionTask {
   asio::awaitable<Next> stay_paused();
   asio::awaitable<Next> handle_missing_records(std::optional<client::Truncation> truncation);
   asio::awaitable<void> sleep(Duration duration);
-  asio::awaitable<void> back_off(Duration pause);  // with jitter
+  // The pause grows, except during a rebalance: the partition should resume soon after that.
+  asio::awaitable<void> back_off();
+  asio::awaitable<void> sleep_with_jitter(Duration pause);
   [[nodiscard]] Instant next_flush_time() const;
   [[nodiscard]] Instant wake_time();
   [[nodiscard]] bool has_records() const {
@@ -104,6 +107,7 @@ class PartitionTask {
   std::unique_ptr<StateStore> store_;
 
   Activity activity_ = Activity::recovering;
+  std::optional<client::Backoff> backoff_;  // while takeovers or steps keep failing
   Instant topics_checked_at_{};
   Instant folding_since_{};  // the last Fetch response or flush
   // What a worker leaves for the end of its slice.

@@ -209,6 +209,27 @@ TEST_CASE("A member without a coordinator is stalled, and a standby is not",
   CHECK(second.processor().status().phase == ProcessorPhase::running);
 }
 
+TEST_CASE("The pause between failed takeovers grows from 100 ms to one second", "[processor]") {
+  ProcessorWorld world;
+  world.produce({"a=1"});
+  world.brokers().faults().add({.action = minibroker::sim::FaultAction::error,
+                                .name = "busy",
+                                .api_key = protocol::ApiKey::describe_configs,
+                                .count = -1,
+                                .error = protocol::ErrorCode::request_timed_out});
+  world.start();
+  const std::int64_t early = world.host->counters().failed_takeovers;
+  CHECK(early >= 4);
+  world.wait(20);
+  const std::int64_t later = world.host->counters().failed_takeovers - early;
+  CHECK(later >= 15);
+  CHECK(later <= 26);
+  world.brokers().faults().remove("busy");
+  world.wait();
+  CHECK(world.stop().empty());
+  CHECK(world.written() == Texts{"a=1"});
+}
+
 TEST_CASE("A leader that denies a listed partition stops no flush and no takeover", "[processor]") {
   ProcessorWorld world;
   world.options.settings.emplace_back("client.id=worker");
