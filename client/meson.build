@@ -74,6 +74,7 @@ client_sources += files(
   'consumer/record_cursor.cc',
   'consumer/stream_buffer.cc',
   'producer/partitioner.cc',
+  'routing/admin_requests.cc',
   'routing/cluster_warnings.cc',
   'routing/interruptions.cc',
   'routing/shared_metadata.cc',

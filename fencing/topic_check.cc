@@ -1,22 +1,17 @@
 #include "fencing/topic_check.h"
 
+#include "client/routing/admin_requests.h"
 #include "client/routing/explained.h"
 #include "protocol/base/text.h"
-#include "protocol/messages/describe_configs.h"
 
 namespace fencepost::fencing {
 
 namespace {
 
 protocol::DescribeConfigsRequest topic_configs_request(const std::string& topic) {
-  constexpr std::int8_t topic_resource = 2;
-  protocol::DescribeConfigsRequest request;
-  auto& resource = request.resources.emplace_back();
-  resource.resource_type = topic_resource;
-  resource.resource_name = topic;
-  resource.configuration_keys =
-      std::vector<std::string>{"cleanup.policy", "delete.retention.ms", "message.timestamp.type"};
-  return request;
+  return client::configs_request(
+      client::ConfigResource::topic, topic,
+      {"cleanup.policy", "delete.retention.ms", "message.timestamp.type"});
 }
 
 }  // namespace

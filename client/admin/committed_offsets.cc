@@ -41,9 +41,7 @@ Task<std::vector<FetchedOffset>> sample_offsets(ClusterClient& cluster, std::str
   request.group_id = group;
   request.require_stable = !partitions.empty();
   list_wanted(partitions, request.topics);
-  RetryPolicy policy;
-  policy.time_max = cluster.options().connection.request_timeout;
-  policy.repeat_unknown_outcome = true;
+  RetryPolicy policy = within_request_timeout(cluster);
   const Attempt<protocol::OffsetFetchResponse> attempt = [&](bool fresh_lookup) {
     CallOptions call;
     call.version_max = last_single_group_offset_fetch;
@@ -188,16 +186,6 @@ Task<std::vector<Result<CommittedOffsets>>> fetch_offsets_of_groups(
   }
   co_await add_wanted_offsets(cluster, &queries, wanted, &results);
   co_return results;
-}
-
-Task<CommittedOffsets> fetch_committed_offsets(ClusterClient& cluster, std::string group,
-                                               std::set<TopicPartition> assigned) {
-  std::vector<OffsetsQuery> queries(1);
-  queries.front().group = std::move(group);
-  queries.front().assigned = std::move(assigned);
-  auto results = co_await fetch_offsets_of_groups(cluster, std::move(queries));
-  if (!results) co_return results.error();
-  co_return std::move(results->front());
 }
 
 Task<void> require_all_topics_visible(ClusterClient& cluster, bool sees_any) {

@@ -20,11 +20,6 @@ struct CommittedOffsets {
   std::map<TopicPartition, Error> failures;
 };
 
-// Fetches all committed offsets, and checks every partition of their topics and of the topics in
-// `assigned` for unstable ones. Errors: refused, and those of a call after the request timeout.
-Task<CommittedOffsets> fetch_committed_offsets(ClusterClient& cluster, std::string group,
-                                               std::set<TopicPartition> assigned);
-
 struct OffsetsQuery {
   std::string group;
   std::set<TopicPartition> assigned;
@@ -34,9 +29,10 @@ struct OffsetsQuery {
   bool finds_unstable = true;  // if false, only assigned and committed partitions are listed
 };
 
-// The same for many groups at once, in order, with one Metadata request and two OffsetFetch
-// requests for each known coordinator (KIP-709). A subscribed topic that cannot be described is a
-// failure of its partition -1. Errors: those of a Metadata request.
+// Fetches the committed offsets of each group, in order, and checks every partition of their topics
+// and of the topics in `assigned` for unstable ones. It sends one Metadata request, and two
+// OffsetFetch requests for each known coordinator (KIP-709). A subscribed topic that cannot be
+// described is a failure of its partition -1. Errors: those of a Metadata request.
 Task<std::vector<Result<CommittedOffsets>>> fetch_offsets_of_groups(
     ClusterClient& cluster, std::vector<OffsetsQuery> queries);
 

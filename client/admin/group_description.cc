@@ -19,32 +19,24 @@ namespace fencepost::client {
 
 namespace {
 
-RetryPolicy group_lookup_policy(const ClusterClient& cluster) {
-  RetryPolicy policy;
-  policy.time_max = cluster.options().connection.request_timeout;
-  policy.repeat_unknown_outcome = true;
-  return policy;
-}
-
 // Asks the group's coordinator, again while it moves or loads. The response has one group.
 template <class Request>
 Task<typename Request::Response> ask_group_coordinator(ClusterClient& cluster, std::string group,
                                                        Request request) {
-  Backoff backoff(group_lookup_policy(cluster), cluster.clock().now(), cluster.seed());
-  while (true) {
-    CallOptions call;
-    call.fresh_lookup = backoff.needs_fresh_lookup();
-    Result<typename Request::Response> response =
-        co_await cluster.call_coordinator(CoordinatorType::group, group, request, call);
-    if (response.ok() && response->groups.empty())
-      co_return malformed("the coordinator's response lacks the group " + group);
-    const Instant now = cluster.clock().now();
-    const std::optional<Instant> again =
-        response.ok() ? backoff.after(response->groups.front().error_code, now)
-                      : backoff.after(response.error(), now);
-    if (!again) co_return response;
-    co_await cluster.clock().sleep_until(*again);
-  }
+  using Response = typename Request::Response;
+  const Attempt<Response> attempt = [&](bool fresh) {
+    return cluster.call_coordinator(CoordinatorType::group, group, request,
+                                    {.fresh_lookup = fresh});
+  };
+  const auto code_of = [](const Response& it) {
+    return it.groups.empty() ? protocol::ErrorCode::none : it.groups.front().error_code;
+  };
+  const RetryPolicy policy = within_request_timeout(cluster);
+  Result<Response> response =
+      co_await run_with_retries(cluster.clock(), policy, cluster.seed(), attempt, code_of);
+  if (response.ok() && response->groups.empty())
+    co_return malformed("the coordinator's response lacks the group " + group);
+  co_return response;
 }
 
 GroupDescription description_of(const protocol::ConsumerGroupDescribeResponse::DescribedGroup& it) {
@@ -108,28 +100,19 @@ GroupDescription description_of(const protocol::ListGroupsResponse::ListedGroup&
 
 asio::awaitable<void> list_groups_of(ClusterClient& cluster, std::int32_t broker_id,
                                      GroupListing* listing) {
-  Backoff backoff(group_lookup_policy(cluster), cluster.clock().now(), cluster.seed());
   const protocol::ListGroupsRequest request;
   const std::string step = "ListGroups of broker " + std::to_string(broker_id);
-  while (true) {
-    const auto response = co_await cluster.call_broker(broker_id, request);
-    if (!response) {
-      listing->gaps.push_back({response.error().kind, step + ": " + response.error().text});
-      co_return;
-    }
-    const std::optional<Instant> again = backoff.after(response->error_code, cluster.clock().now());
-    if (again) {
-      co_await cluster.clock().sleep_until(*again);
-      continue;
-    }
-    if (response->error_code != protocol::ErrorCode::none)
-      listing->gaps.push_back(error_of(step, response->error_code));
-    const auto broker = cluster.brokers().find(broker_id);
-    for (const auto& it : response->groups) {
-      listing->groups.push_back(description_of(it));
-      if (broker != cluster.brokers().end()) listing->groups.back().listed_by = broker->second;
-    }
+  const auto response = co_await call_once_loaded(cluster, broker_id, request);
+  if (!response) {
+    listing->gaps.push_back({response.error().kind, step + ": " + response.error().text});
     co_return;
+  }
+  if (response->error_code != protocol::ErrorCode::none)
+    listing->gaps.push_back(error_of(step, response->error_code));
+  const auto broker = cluster.brokers().find(broker_id);
+  for (const auto& it : response->groups) {
+    listing->groups.push_back(description_of(it));
+    if (broker != cluster.brokers().end()) listing->groups.back().listed_by = broker->second;
   }
 }
 

@@ -90,41 +90,48 @@ std::map<std::int32_t, BoundsByPartition> bounds_by_leader(
   return by_leader;
 }
 
+// Leaves in `partitions` those to ask for again, and returns a retriable code if there are any.
+Task<protocol::ErrorCode> list_bounds_once(ClusterClient& cluster,
+                                           std::set<TopicPartition>& partitions,
+                                           WantedBounds wanted, BoundsByPartition& all) {
+  std::vector<std::string> topics = topic_names(partitions);
+  const auto metadata = co_await cluster.refresh_metadata(std::move(topics));
+  if (!metadata) co_return metadata.error();
+  auto by_leader = bounds_by_leader(*metadata, cluster, partitions, all);
+  partitions.clear();
+  for (auto& leader : by_leader) {
+    for (const BoundQuery& query : bound_queries) {
+      if (wanted != WantedBounds::all && query.bound != &LogBounds::high_watermark) continue;
+      protocol::ListOffsetsRequest request = bound_request(leader.second, query);
+      request.timeout_ms =
+          static_cast<std::int32_t>(to_milliseconds(cluster.options().connection.request_timeout));
+      const auto response = co_await cluster.call_broker(leader.first, std::move(request));
+      if (!response) {
+        for (auto& entry : leader.second) entry.second = response.error();
+        break;
+      }
+      store_bounds(*response, query, leader.second, partitions);
+    }
+    for (const auto& entry : leader.second) all.insert_or_assign(entry.first, entry.second);
+  }
+  if (partitions.empty()) co_return protocol::ErrorCode::none;
+  co_return protocol::ErrorCode::not_leader_or_follower;
+}
+
 }  // namespace
 
 Task<BoundsByPartition> list_log_bounds(ClusterClient& cluster, std::set<TopicPartition> partitions,
                                         WantedBounds wanted) {
   BoundsByPartition all;
-  Clock& clock = cluster.clock();
-  Backoff backoff({.backoff_first = bounds_backoff, .backoff_max = bounds_backoff}, clock.now(),
-                  cluster.seed());
-  for (int attempt = 0; attempt < bounds_attempts_max && !partitions.empty(); ++attempt) {
-    if (attempt > 0) {
-      const auto again = backoff.after(protocol::ErrorCode::not_leader_or_follower, clock.now());
-      if (!again) break;
-      co_await clock.sleep_until(*again);
-    }
-    std::vector<std::string> topics = topic_names(partitions);
-    const auto metadata = co_await cluster.refresh_metadata(std::move(topics));
-    if (!metadata) co_return metadata.error();
-    auto by_leader = bounds_by_leader(*metadata, cluster, partitions, all);
-    partitions.clear();
-    for (auto& leader : by_leader) {
-      for (const BoundQuery& query : bound_queries) {
-        if (wanted != WantedBounds::all && query.bound != &LogBounds::high_watermark) continue;
-        protocol::ListOffsetsRequest request = bound_request(leader.second, query);
-        request.timeout_ms = static_cast<std::int32_t>(
-            to_milliseconds(cluster.options().connection.request_timeout));
-        const auto response = co_await cluster.call_broker(leader.first, std::move(request));
-        if (!response) {
-          for (auto& entry : leader.second) entry.second = response.error();
-          break;
-        }
-        store_bounds(*response, query, leader.second, partitions);
-      }
-      for (const auto& entry : leader.second) all.insert_or_assign(entry.first, entry.second);
-    }
-  }
+  if (partitions.empty()) co_return all;
+  RetryPolicy policy{
+      .backoff_first = bounds_backoff, .backoff_max = bounds_backoff, .repeat_failed_calls = false};
+  policy.should_stop = [attempts = 0]() mutable { return ++attempts == bounds_attempts_max; };
+  const Attempt<protocol::ErrorCode> attempt = [&](bool) {
+    return list_bounds_once(cluster, partitions, wanted, all);
+  };
+  const auto listed = co_await run_with_retries(cluster.clock(), policy, cluster.seed(), attempt);
+  if (!listed) co_return listed.error();
   co_return all;
 }
 

@@ -25,10 +25,8 @@ protocol::FetchRequest scan_request(const std::map<TopicPartition, WantedBatches
     partitions[partition].fetch_offset = batches.offset;
     partitions[partition].partition_max_bytes = batches.bytes_max;
   }
-  protocol::FetchRequest request;
+  protocol::FetchRequest request = sessionless_fetch(partitions);
   request.isolation_level = static_cast<std::int8_t>(isolation_level);
-  FetchSession().fill(partitions, &request);
-  request.session_epoch = -1;  // opens no session
   return request;
 }
 
@@ -43,9 +41,7 @@ Task<protocol::FetchResponse> fetch_unfiltered(ClusterClient& cluster, TopicPart
     call.fresh_lookup = std::exchange(is_retry, true);
     return cluster.call_leader(partition, request, call);
   };
-  RetryPolicy policy;
-  policy.time_max = cluster.options().connection.request_timeout;
-  policy.repeat_unknown_outcome = true;
+  RetryPolicy policy = within_request_timeout(cluster);
   policy.on_lasting_failure = warn_of_retries(cluster, "Fetch", to_string(partition));
   const Instant deadline = cluster.clock().now() + policy.time_max;
   while (true) {

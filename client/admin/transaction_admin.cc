@@ -36,21 +36,6 @@ Task<void> learn_brokers(ClusterClient& cluster) {
   co_return Result<void>();
 }
 
-Task<protocol::ListTransactionsResponse> list_once_loaded(
-    ClusterClient& cluster, std::int32_t broker_id, protocol::ListTransactionsRequest request) {
-  RetryPolicy policy;
-  policy.time_max = cluster.options().connection.request_timeout;
-  Backoff backoff(policy, cluster.clock().now(), cluster.seed());
-  while (true) {
-    Result<protocol::ListTransactionsResponse> response =
-        co_await cluster.call_broker(broker_id, request);
-    if (!response) co_return response;
-    const std::optional<Instant> again = backoff.after(response->error_code, cluster.clock().now());
-    if (!again.has_value()) co_return response;
-    co_await cluster.clock().sleep_until(*again);
-  }
-}
-
 Task<std::shared_ptr<Connection>> replica_of(ClusterClient& cluster, TopicPartition partition,
                                              std::optional<std::int32_t> broker_id) {
   if (broker_id.has_value()) co_return co_await cluster.broker(*broker_id);
@@ -121,7 +106,7 @@ Task<std::vector<CoordinatorTransactions>> list_transactions(ClusterClient& clus
   std::vector<CoordinatorTransactions> all;
   for (const std::int32_t id : broker_ids) {
     Result<protocol::ListTransactionsResponse> response =
-        co_await list_once_loaded(cluster, id, request);
+        co_await call_once_loaded(cluster, id, request);
     if (!response && !is_retriable(response.error())) co_return response.error();
     CoordinatorTransactions& one = all.emplace_back();
     one.broker_id = id;
@@ -151,9 +136,7 @@ Task<DescribedTransaction> describe_transaction(ClusterClient& cluster,
     Result<void> known = co_await learn_brokers(cluster);
     if (!known) co_return known.error();
   }
-  RetryPolicy policy;
-  policy.time_max = cluster.options().connection.request_timeout;
-  policy.repeat_unknown_outcome = true;
+  RetryPolicy policy = within_request_timeout(cluster);
   const Attempt<DescribedTransaction> attempt = [&](bool fresh_lookup) {
     CallOptions options;
     options.fresh_lookup = fresh_lookup;

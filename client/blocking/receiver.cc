@@ -245,8 +245,7 @@ Failure Receiver::poll(Lock& lock, Batch& batch, Duration timeout, std::size_t r
     if (it != nullptr) {
       it->membership.poll();
       if (const Failure failure = std::exchange(it->commit_failure, std::nullopt))
-        runtime_.cluster().warn("auto commit", "the automatic commit failed: " + failure->detail,
-                                WarningCause::commit_failed);
+        warn_of_auto_commit(*failure);
       if (it->pending.has_value()) {
         serve_rebalance(lock, std::min(deadline, runtime_.now() + milliseconds(100)));
         continue;

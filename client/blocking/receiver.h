@@ -64,6 +64,7 @@ class Receiver {
 
   // In receiver_commits.cc.
   static Problem lost_before_commit();
+  void warn_of_auto_commit(const Problem& problem);
   void commit_if_due();
   void commit_before_unassign(Lock& lock, const std::set<TopicPartition>& partitions);
   Failure await_seeks(Lock& lock, Instant deadline);

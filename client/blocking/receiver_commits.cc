@@ -16,6 +16,11 @@ Committer::Member Receiver::member() const {
   };
 }
 
+void Receiver::warn_of_auto_commit(const Problem& problem) {
+  runtime_.cluster().warn("auto commit", "the automatic commit failed: " + problem.detail,
+                          WarningCause::commit_failed);
+}
+
 // The application is back in poll(), so it has finished with all records before the positions.
 void Receiver::commit_if_due() {
   if (!auto_commit_at_.has_value() || is_auto_committing_) return;
@@ -31,8 +36,7 @@ void Receiver::commit_if_due() {
         failure->cause == Cause::passing && auto_commit_at_)
       auto_commit_at_ = runtime_.now();
     else if (failure && failure->cause != Cause::rebalanced)
-      runtime_.cluster().warn("auto commit", "the automatic commit failed: " + failure->detail,
-                              WarningCause::commit_failed);
+      warn_of_auto_commit(*failure);
   };
 }
 
@@ -51,8 +55,7 @@ void Receiver::commit_before_unassign(Lock& lock, const std::set<TopicPartition>
   std::vector<CommittedOffset> offsets = assignment_.positions(false);
   std::erase_if(offsets, [&](const auto& it) { return !partitions.contains(it.partition); });
   if (const Failure failure = await_commit(lock, offsets, runtime_.now() + settings_.api_timeout))
-    runtime_.cluster().warn("auto commit", "the automatic commit failed: " + failure->detail,
-                            WarningCause::commit_failed);
+    warn_of_auto_commit(*failure);
 }
 
 Failure Receiver::adopt(std::span<CommittedOffset> offsets) const {

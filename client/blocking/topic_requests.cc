@@ -1,7 +1,7 @@
 #include "client/blocking/topic_requests.h"
 
 #include "client/producer/producer_outcome.h"
-#include "protocol/messages/create_topics.h"
+#include "client/routing/admin_requests.h"
 #include "protocol/messages/delete_topics.h"
 
 namespace fencepost::client {
@@ -111,11 +111,7 @@ RetryPolicy query_policy(ClusterClient& cluster, Instant deadline) {
 asio::awaitable<Failure> request_creation(ClusterClient& cluster, const NewTopic& topic,
                                           Instant deadline, std::shared_ptr<bool> is_in_doubt) {
   protocol::CreateTopicsRequest request;
-  auto& wanted = request.topics.emplace_back();
-  wanted.name = topic.name;
-  wanted.num_partitions = topic.partitions;
-  wanted.replication_factor = topic.replication_factor;
-  for (const auto& [key, value] : topic.config) wanted.configs.push_back({key, value});
+  add_new_topic(request, topic.name, topic.partitions, topic.replication_factor, topic.config);
   return change_topic(cluster, "CreateTopics of " + topic.name,
                       change_by(cluster, request, deadline), deadline, std::move(is_in_doubt));
 }

@@ -36,6 +36,12 @@ void ask_for(const TopicPartition& partition, const FetchSession::Wanted& wanted
 
 }  // namespace
 
+FetchRequest sessionless_fetch(const FetchSession::Partitions& wanted) {
+  FetchRequest request;
+  for (const auto& [partition, it] : wanted) ask_for(partition, it, &request);
+  return request;
+}
+
 // A session names its topics by id or by name, never both (KIP-516).
 bool FetchSession::can_go_on_with(const Partitions& wanted) const {
   if (id_ == 0 || epoch_ == first_epoch || sent_.empty() || wanted.empty()) return false;

@@ -76,4 +76,7 @@ inline bool is_withheld(const protocol::FetchResponse& response) {
   return response.throttle_time_ms > 0 && response.responses.empty();
 }
 
+// Builds a request that opens no session.
+protocol::FetchRequest sessionless_fetch(const FetchSession::Partitions& wanted);
+
 }  // namespace fencepost::client

@@ -58,6 +58,9 @@ struct Fetched {
   std::int64_t last_stable_offset = -1;
   std::int64_t log_start_offset = -1;
 };
+inline protocol::ErrorCode first_error(const Fetched& fetched) {
+  return fetched.error_code;
+}
 
 // API 2. `latest_timestamp` gives the high watermark under read_uncommitted and the last stable
 // offset under read_committed. Error malformed also when the answer lacks the partition.

@@ -19,6 +19,10 @@ std::function<void(const std::string&)> warn_of_retries(ClusterClient& cluster, 
       };
 }
 
+RetryPolicy within_request_timeout(const ClusterClient& cluster) {
+  return {.time_max = cluster.options().connection.request_timeout, .repeat_unknown_outcome = true};
+}
+
 Instant Backoff::pause(Duration nominal, Instant now) {
   const auto fifth = static_cast<std::uint64_t>(std::max<Duration::rep>(nominal.count() / 5, 1));
   const Duration shorter = nominal - Duration(static_cast<Duration::rep>(random_.below(fifth)));
@@ -55,6 +59,7 @@ std::optional<Instant> Backoff::after(ErrorCode code, Instant now) {
 }
 
 std::optional<Instant> Backoff::after(const Error& error, Instant now) {
+  if (!policy_.repeat_failed_calls) return std::nullopt;
   // The broker may be gone: whatever comes next asks where to go.
   needs_fresh_lookup_ = true;
   has_failed_ = true;

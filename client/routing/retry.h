@@ -35,7 +35,12 @@ struct RetryPolicy {
   [[no_unique_address]] std::function<bool()> should_stop = {};
   // Gets the problem before each pause, once the attempts have failed for warning_grace.
   [[no_unique_address]] std::function<void(const std::string&)> on_lasting_failure = {};
+  // If false, only an error code in a response leads to another attempt.
+  bool repeat_failed_calls = true;
 };
+
+// For a request that may safely happen twice: repeats it for up to the request timeout.
+RetryPolicy within_request_timeout(const ClusterClient& cluster);
 
 // Returns an on_lasting_failure that warns through the cluster client. `step` names the request,
 // and `subject` the partition, group or transactional id.
@@ -81,6 +86,7 @@ template <class Response>
 using Attempt = std::function<Task<Response>(bool fresh_lookup)>;
 
 struct FirstError {
+  protocol::ErrorCode operator()(protocol::ErrorCode code) const { return code; }
   template <class Response>
   protocol::ErrorCode operator()(const Response& response) const {
     return first_error(response);
@@ -92,19 +98,33 @@ struct FirstError {
 // error code that decides.
 template <class Response, class CodeOf = FirstError>
 Task<Response> run_with_retries(Clock& clock, RetryPolicy policy, std::uint64_t seed,
-                                Attempt<Response> attempt, CodeOf code_of = {}) {
+                                Attempt<Response> attempt, [[maybe_unused]] CodeOf code_of = {}) {
   Backoff backoff(policy, clock.now(), seed);
   while (true) {
     Result<Response> result = co_await attempt(backoff.needs_fresh_lookup());
-    const std::optional<Instant> again = result.ok()
-                                             ? backoff.after(code_of(result.value()), clock.now())
-                                             : backoff.after(result.error(), clock.now());
+    protocol::ErrorCode code = protocol::ErrorCode::none;
+    if constexpr (!std::is_void_v<Response>) {
+      if (result.ok()) code = code_of(result.value());
+    }
+    const std::optional<Instant> again =
+        result.ok() ? backoff.after(code, clock.now()) : backoff.after(result.error(), clock.now());
     if (!again.has_value() || (policy.should_stop && policy.should_stop())) co_return result;
     if (policy.on_lasting_failure && backoff.is_lasting(clock.now()))
-      policy.on_lasting_failure(result.ok() ? explained(code_of(result.value()))
-                                            : result.error().text);
+      policy.on_lasting_failure(result.ok() ? explained(code) : result.error().text);
     co_await clock.sleep_until(*again);
   }
+}
+
+// Asks one broker, again while its coordinator loads. An unreachable broker is not waited for.
+template <class Request, class Response = typename Request::Response>
+Task<Response> call_once_loaded(ClusterClient& cluster, std::int32_t broker_id,
+                                const Request& request) {
+  RetryPolicy policy = within_request_timeout(cluster);
+  policy.repeat_failed_calls = false;
+  return run_with_retries<Response>(
+      cluster.clock(), policy, cluster.seed(),
+      [&cluster, broker_id, request](bool) { return cluster.call_broker(broker_id, request); },
+      std::mem_fn(&Response::error_code));
 }
 
 }  // namespace fencepost::client

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
+#include "client/routing/admin_requests.h"
 #include "client/routing/explained.h"
 #include "client/routing/retry.h"
 #include "protocol/base/terminal_text.h"
 #include "protocol/base/text.h"
-#include "protocol/messages/describe_configs.h"
 
 namespace fencepost::fencing {
 
@@ -18,13 +18,8 @@ constexpr std::string_view offsets_expiry_key = "offsets.retention.minutes";
 constexpr std::string_view id_expiry_key = "transactional.id.expiration.ms";
 
 protocol::DescribeConfigsRequest expiry_request(std::int32_t broker_id) {
-  constexpr std::int8_t broker_resource = 4;
-  protocol::DescribeConfigsRequest request;
-  auto& resource = request.resources.emplace_back();
-  resource.resource_type = broker_resource;
-  resource.resource_name = std::to_string(broker_id);
-  resource.configuration_keys = {std::string(offsets_expiry_key), std::string(id_expiry_key)};
-  return request;
+  return client::configs_request(client::ConfigResource::broker, std::to_string(broker_id),
+                                 {std::string(offsets_expiry_key), std::string(id_expiry_key)});
 }
 
 client::Task<protocol::OffsetFetchResponse> fetch_offsets(client::GroupMember* group,
@@ -33,6 +28,24 @@ client::Task<protocol::OffsetFetchResponse> fetch_offsets(client::GroupMember* g
   client::MemberOverrides overrides;
   overrides.call.fresh_lookup = fresh;
   co_return co_await group->offset_fetch(std::move(partitions), false, overrides);
+}
+
+// Returns UNKNOWN_TOPIC_OR_PARTITION while `known` stays below `needed`.
+client::Task<protocol::ErrorCode> count_output_partitions(client::ClusterClient& cluster,
+                                                          std::string topic, std::int32_t needed,
+                                                          std::int32_t* known) {
+  std::vector<std::string> topics(1, topic);
+  const auto metadata = co_await cluster.refresh_metadata(std::move(topics));
+  if (cluster.partition_count(topic) > 0) *known = cluster.partition_count(topic);
+  // If a known topic is gone, Produce says so.
+  if (*known >= needed) co_return protocol::ErrorCode::none;
+  if (!metadata) co_return metadata.error();
+  protocol::ErrorCode code = protocol::ErrorCode::leader_not_available;
+  for (const auto& it : metadata->topics)
+    if (it.name == topic && it.error_code != protocol::ErrorCode::none) code = it.error_code;
+  if (*known == 0 && !client::is_missing(code))
+    co_return client::error_of("Metadata of output topic '" + escape_controls(topic) + "'", code);
+  co_return protocol::ErrorCode::unknown_topic_or_partition;
 }
 
 }  // namespace
@@ -214,27 +227,16 @@ client::Task<std::int32_t> TopicWatch::output_partitions(std::string topic, std:
   OutputTopic& known = outputs_[topic];
   if (known.partitions >= needed && begin < known.checked_at + interval) co_return known.partitions;
   known.checked_at = begin;
-  constexpr Duration pause = milliseconds(500);
-  client::Backoff backoff(
-      {.time_max = new_topic_delay + pause, .backoff_first = pause, .backoff_max = pause}, begin,
-      cluster_.seed());
-  while (true) {
-    std::vector<std::string> topics(1, topic);
-    const Result<protocol::MetadataResponse> metadata =
-        co_await cluster_.refresh_metadata(std::move(topics));
-    if (cluster_.partition_count(topic) > 0) known.partitions = cluster_.partition_count(topic);
-    // If a known topic is gone, Produce says so.
-    if (known.partitions >= needed) co_return known.partitions;
-    if (!metadata) co_return metadata.error();
-    protocol::ErrorCode code = protocol::ErrorCode::leader_not_available;
-    for (const auto& it : metadata->topics)
-      if (it.name == topic && it.error_code != protocol::ErrorCode::none) code = it.error_code;
-    if (known.partitions == 0 && !client::is_missing(code))
-      co_return client::error_of("Metadata of output topic '" + escape_controls(topic) + "'", code);
-    const auto again = backoff.after(protocol::ErrorCode::unknown_topic_or_partition, clock.now());
-    if (!again) co_return known.partitions;
-    co_await clock.sleep_until(*again);
-  }
+  client::RetryPolicy policy;
+  policy.backoff_first = policy.backoff_max = milliseconds(500);
+  policy.time_max = new_topic_delay + policy.backoff_max;
+  policy.repeat_failed_calls = false;
+  const client::Attempt<protocol::ErrorCode> attempt = [&](bool) {
+    return count_output_partitions(cluster_, topic, needed, &known.partitions);
+  };
+  const auto counted = co_await client::run_with_retries(clock, policy, cluster_.seed(), attempt);
+  if (!counted) co_return counted.error();
+  co_return known.partitions;
 }
 
 }  // namespace fencepost::fencing

@@ -1,9 +1,9 @@
 #include "fencing/processor/topology_topics.h"
 
+#include "client/routing/admin_requests.h"
 #include "client/routing/explained.h"
 #include "client/routing/retry.h"
 #include "fencing/processor/topic_watch.h"
-#include "protocol/messages/create_topics.h"
 
 namespace fencepost::fencing {
 
@@ -21,11 +21,7 @@ protocol::CreateTopicsRequest request_for_missing(const client::ClusterClient& c
     std::int32_t count = topology.partitions > 0 ? topology.partitions : widest;
     if (!it.partitions_of.empty()) count = cluster.partition_count(it.partitions_of);
     if (count <= 0 || cluster.partition_count(it.name) > 0) continue;
-    auto& wanted = request.topics.emplace_back();
-    wanted.name = it.name;
-    wanted.num_partitions = count;
-    wanted.replication_factor = topology.replication_factor;
-    for (const auto& [key, value] : it.config) wanted.configs.push_back({key, value});
+    client::add_new_topic(request, it.name, count, topology.replication_factor, it.config);
   }
   return request;
 }
@@ -72,15 +68,17 @@ client::Task<void> create_topics(client::ClusterClient& cluster, const Topology&
   const Result<std::vector<TopologyTopic>> topics = topics_of(topology);
   if (!topics) co_return topics.error();
   client::Clock& clock = cluster.clock();
-  client::Backoff backoff({.backoff_first = milliseconds(50)}, clock.now(), cluster.seed());
-  const Instant deadline = clock.now() + cluster.options().connection.request_timeout;
-  while (true) {
-    const bool may_be_new = clock.now() < backoff.begin() + TopicWatch::new_topic_delay;
-    const Result<void> created = co_await create_missing(cluster, topology, *topics, may_be_new);
-    if (created || !is_retriable(created.error()) || clock.now() >= deadline || should_stop())
-      co_return created;
-    co_await clock.sleep_until(backoff.next(clock.now()));
-  }
+  const Instant begin = clock.now();
+  client::RetryPolicy policy = client::within_request_timeout(cluster);
+  policy.backoff_first = milliseconds(50);
+  const Instant deadline = begin + policy.time_max;
+  policy.time_max += policy.backoff_max;  // the last pause may cross the deadline
+  policy.should_stop = [&] { return clock.now() >= deadline || should_stop(); };
+  const client::Attempt<void> attempt = [&](bool) {
+    const bool may_be_new = clock.now() < begin + TopicWatch::new_topic_delay;
+    return create_missing(cluster, topology, *topics, may_be_new);
+  };
+  co_return co_await client::run_with_retries(clock, policy, cluster.seed(), attempt);
 }
 
 }  // namespace fencepost::fencing

@@ -1,8 +1,8 @@
 #include "tools/cli/topics.h"
 
 #include "client/consumer/reader.h"
+#include "client/routing/admin_requests.h"
 #include "client/routing/explained.h"
-#include "protocol/messages/create_topics.h"
 #include "tools/cli/exit_code.h"
 
 namespace fencepost::tools {
@@ -10,13 +10,10 @@ namespace fencepost::tools {
 client::Task<void> create_topics(client::ClusterClient& cluster, std::vector<std::string> names,
                                  int partitions, int replicas, bool is_compacted) {
   protocol::CreateTopicsRequest request;
-  for (const std::string& name : names) {
-    auto& topic = request.topics.emplace_back();
-    topic.name = name;
-    topic.num_partitions = partitions;
-    topic.replication_factor = static_cast<std::int16_t>(replicas);
-    if (is_compacted) topic.configs.push_back({"cleanup.policy", "compact", {}});
-  }
+  std::map<std::string, std::string> config;
+  if (is_compacted) config["cleanup.policy"] = "compact";
+  for (const std::string& name : names)
+    client::add_new_topic(request, name, partitions, replicas, config);
   Result<protocol::CreateTopicsResponse> created = co_await cluster.call_any(std::move(request));
   if (!created) co_return created.error();
   for (const auto& topic : created->topics)

@@ -12,9 +12,9 @@
 #include <memory>
 #include <set>
 
+#include "client/routing/admin_requests.h"
 #include "client/routing/explained.h"
 #include "protocol/base/text.h"
-#include "protocol/messages/describe_configs.h"
 #include "tools/cli/cluster_command.h"
 #include "tools/cli/exit_code.h"
 #include "tools/cli/topics.h"
@@ -271,11 +271,8 @@ asio::awaitable<void> settle(Torture* torture) {
 Task<Duration> consumer_session_timeout(client::ClusterClient& cluster) {
   const std::string key = "group.consumer.session.timeout.ms";
   const std::int32_t broker_id = cluster.brokers().begin()->first;
-  protocol::DescribeConfigsRequest request;
-  auto& resource = request.resources.emplace_back();
-  resource.resource_type = 4;  // a broker
-  resource.resource_name = std::to_string(broker_id);
-  resource.configuration_keys = std::vector<std::string>(1, key);
+  auto request =
+      client::configs_request(client::ConfigResource::broker, std::to_string(broker_id), {key});
   Result<protocol::DescribeConfigsResponse> described =
       co_await cluster.call_broker(broker_id, std::move(request));
   if (!described) co_return described.error();

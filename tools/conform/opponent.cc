@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <array>
 
+#include "client/routing/admin_requests.h"
 #include "minibroker/config/configuration.h"
-#include "protocol/messages/describe_configs.h"
 
 namespace fencepost::conform {
 
@@ -16,7 +16,6 @@ using client::Task;
 using minibroker::ClusterSettings;
 using minibroker::Era;
 
-constexpr std::int8_t broker_resource = 4;
 constexpr std::int8_t default_source = 5;
 
 // The controller itself repeats the default of this key for all brokers (KIP-966), here too.
@@ -49,12 +48,8 @@ Task<Facts> ask(client::ClusterClient& client, std::int32_t broker_id) {
   for (const minibroker::Feature& feature : known)
     facts.features[std::string(feature.name)] =
         (*connection)->feature_level(std::string(feature.name));
-  protocol::DescribeConfigsRequest request;
+  auto request = client::configs_request(client::ConfigResource::broker, std::to_string(broker_id));
   request.include_synonyms = true;
-  auto& resource = request.resources.emplace_back();
-  resource.resource_type = broker_resource;
-  resource.resource_name = std::to_string(broker_id);
-  resource.configuration_keys = std::nullopt;
   Result<protocol::DescribeConfigsResponse> described =
       co_await (*connection)->call(std::move(request));
   if (!described) co_return described.error();

@@ -1,7 +1,7 @@
 #include "tools/real_cluster/placement.h"
 #include <algorithm>
+#include "client/routing/admin_requests.h"
 #include "protocol/messages/alter_partition_reassignments.h"
-#include "protocol/messages/create_topics.h"
 #include "protocol/messages/elect_leaders.h"
 
 namespace fencepost::kafka {
@@ -53,10 +53,8 @@ Result<void> create_placed_topics(AdminChannel& admin, Settler& settler,
   const int brokers = static_cast<int>(admin.healthy_brokers().size());
   protocol::CreateTopicsRequest request;
   for (const minibroker::TopicSettings& topic : topics) {
-    auto& it = request.topics.emplace_back();
-    it.name = topic.name;
-    it.num_partitions = it.replication_factor = -1;
-    for (const auto& [key, value] : topic.config) it.configs.push_back({key, value, {}});
+    client::add_new_topic(request, topic.name, -1, -1, topic.config);
+    auto& it = request.topics.back();
     for (int partition = 0; partition < topic.partition_count; ++partition) {
       it.assignments.push_back({partition, {}, {}});
       for (int replica = 0; replica < topic.replication_factor; ++replica)

@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <deque>
 
-#include "protocol/messages/create_topics.h"
+#include "client/routing/admin_requests.h"
 #include "tools/scenario/guest/guest_plan.h"
 #include "tools/scenario/parse/saved_values.h"
 #include "tools/scenario/report/cluster_watch.h"
@@ -25,13 +25,9 @@ namespace {
 asio::awaitable<void> create_topics(Actor* actor, const Scenario* scenario, const Naming* naming,
                                     Answer* answer, bool* is_done) {
   protocol::CreateTopicsRequest request;
-  for (const minibroker::TopicSettings& topic : scenario->topics) {
-    auto& it = request.topics.emplace_back();
-    it.name = naming->real(topic.name);
-    it.num_partitions = topic.partition_count;
-    it.replication_factor = static_cast<std::int16_t>(topic.replication_factor);
-    for (const auto& [key, value] : topic.config) it.configs.push_back({key, value, {}});
-  }
+  for (const minibroker::TopicSettings& topic : scenario->topics)
+    client::add_new_topic(request, naming->real(topic.name), topic.partition_count,
+                          topic.replication_factor, topic.config);
   const Result<protocol::CreateTopicsResponse> response =
       co_await actor->client.call_any(std::move(request));
   if (!response) *answer = answer_of(response.error());

@@ -4,6 +4,7 @@
 #include "client/consumer/record_cursor.h"
 #include "client/producer/partitioner.h"
 #include "client/routing/explained.h"
+#include "client/routing/retry.h"
 #include "fencing/partition_owner.h"
 #include "tools/simulation/record_generator.h"
 
@@ -27,20 +28,15 @@ Task<std::vector<protocol::Record>> read_all(client::ClusterClient& cluster,
   const Instant deadline = cluster.clock().now() + patience;
   std::vector<protocol::Record> records;
   client::PartitionReader reader(cluster, partition);
+  const client::Attempt<client::Fetched> poll = [&reader](bool) { return reader.poll(); };
+  client::RetryPolicy policy{.missing_max = patience, .repeat_unknown_outcome = true};
   while (reader.position() < *end) {
-    Result<client::Fetched> fetched = co_await reader.poll();
-    const ErrorCode code = fetched.ok() ? fetched->error_code : ErrorCode::none;
-    const bool may_pass =
-        fetched.ok() ? protocol::is_retriable(code) : is_retriable(fetched.error());
-    const bool is_late = cluster.clock().now() > deadline;
-    if (may_pass && !is_late) {
-      co_await cluster.clock().sleep_until(cluster.clock().now() + milliseconds(100));
-      continue;
-    }
+    policy.time_max = deadline - cluster.clock().now();
+    auto fetched = co_await client::run_with_retries(cluster.clock(), policy, cluster.seed(), poll);
     if (!fetched) co_return fetched.error();
-    if (code != ErrorCode::none)
-      co_return client::error_of("Fetch of " + to_string(partition), code);
-    if (is_late)
+    if (fetched->error_code != ErrorCode::none)
+      co_return client::error_of("Fetch of " + to_string(partition), fetched->error_code);
+    if (cluster.clock().now() > deadline)
       co_return Error{ErrorKind::stalled, "reading " + to_string(partition) + " stops at " +
                                               std::to_string(reader.position()) + " of " +
                                               std::to_string(*end)};

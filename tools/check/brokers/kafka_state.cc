@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "client/consumer/fetch_session.h"
 #include "minibroker/base/internal_topics.h"
 #include "protocol/coordinator_partition.h"
 #include "protocol/messages/consumer_group_describe.h"
 #include "protocol/messages/describe_groups.h"
 #include "protocol/messages/describe_transactions.h"
-#include "protocol/messages/fetch.h"
 #include "protocol/messages/offset_fetch.h"
 #include "protocol/records/record_batch.h"
 
@@ -135,14 +135,10 @@ SharedBytes KafkaState::read_batches(const minibroker::PartitionState& partition
                                      std::int64_t offset) {
   const bool was_complete = std::exchange(is_complete_, false);
   if (partition.leader_id <= 0) return {};
-  protocol::FetchRequest request;
-  auto& topic = request.topics.emplace_back();
-  topic.topic = partition.topic;
-  topic.topic_id = topic_ids_[partition.topic];
-  auto& wanted = topic.partitions.emplace_back();
-  wanted.partition = partition.index;
-  wanted.fetch_offset = offset;
-  wanted.partition_max_bytes = 16 << 20;
+  const client::FetchSession::Wanted wanted{.topic_id = topic_ids_[partition.topic],
+                                            .fetch_offset = offset,
+                                            .partition_max_bytes = 16 << 20};
+  const auto request = client::sessionless_fetch({{{partition.topic, partition.index}, wanted}});
   const auto response = admin_.call(partition.leader_id, request);
   if (!response || response->responses.empty() || response->responses[0].partitions.empty())
     return {};

@@ -1,15 +1,13 @@
 #include "tools/check/run/share_groups.h"
 
+#include "client/routing/admin_requests.h"
 #include "protocol/frames.h"
-#include "protocol/messages/describe_configs.h"
 #include "protocol/messages/incremental_alter_configs.h"
 #include "protocol/messages/share_group_heartbeat.h"
 
 namespace fencepost::check {
 
 namespace {
-
-constexpr std::int8_t group_config_resource = 32;
 
 // Every broker with share groups has version 1 of these requests.
 template <class Request>
@@ -24,12 +22,11 @@ Result<typename Request::Response> call_for_share_group(Gateway& gateway, int br
 // True if the broker has the settings already. An isolation level that the program has set stays.
 bool configure_share_group(Gateway& gateway, int broker, const std::string& group_id) {
   constexpr std::int8_t set_for_group = 8;
-  protocol::DescribeConfigsRequest question;
-  question.resources.push_back({group_config_resource, group_id, std::nullopt, {}});
+  const auto question = client::configs_request(client::ConfigResource::group, group_id);
   const auto described = call_for_share_group(gateway, broker, question);
   if (!described || described->results.empty()) return false;
   protocol::IncrementalAlterConfigsRequest change;
-  change.resources.push_back({group_config_resource, group_id, {}, {}});
+  change.resources.push_back({question.resources.front().resource_type, group_id, {}, {}});
   auto& configs = change.resources.front().configs;
   for (const auto& it : described->results.front().configs) {
     if (it.name == "share.auto.offset.reset" && it.value != "earliest")

@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <array>
 
+#include "client/routing/admin_requests.h"
 #include "protocol/messages/api_versions.h"
-#include "protocol/messages/create_topics.h"
 #include "protocol/messages/delete_records.h"
 #include "protocol/messages/describe_groups.h"
 #include "protocol/messages/describe_producers.h"
@@ -136,11 +136,9 @@ asio::awaitable<void> write_txn_markers(StepRun& run) {
 asio::awaitable<void> create_topics(StepRun& run) {
   const Arguments& arguments = run.arguments();
   CreateTopicsRequest request;
-  auto& topic = request.topics.emplace_back();
-  topic.name = run.naming->real(arguments.text("name").value_or(""));
-  topic.num_partitions = static_cast<std::int32_t>(arguments.integer("partitions").value_or(1));
-  topic.replication_factor =
-      static_cast<std::int16_t>(arguments.integer("replication_factor").value_or(1));
+  client::add_new_topic(request, run.naming->real(arguments.text("name").value_or("")),
+                        static_cast<int>(arguments.integer("partitions").value_or(1)),
+                        static_cast<int>(arguments.integer("replication_factor").value_or(1)));
   const Call<CreateTopicsResponse> call = [&run, request](CallOptions options) {
     return run.actor->client.call_any(request, options);
   };

@@ -1,10 +1,10 @@
 // The verbs that read: offsets, single fetches, whole partitions, and a recovery.
 #include <array>
 
+#include "client/consumer/fetch_session.h"
 #include "client/consumer/reader.h"
 #include "fencing/recover_snapshots.h"
 #include "protocol/base/utf8.h"
-#include "protocol/messages/fetch.h"
 #include "tools/scenario/parse/records.h"
 #include "tools/scenario/report/wire_text.h"
 #include "tools/scenario/verbs/attempts.h"
@@ -80,19 +80,13 @@ client::Task<protocol::FetchResponse> send_fetch(client::ClusterClient& cluster,
   if (id == Uuid{})
     options.version_max =
         std::min(options.version_max.value_or(before_topic_ids), before_topic_ids);
-  protocol::FetchRequest request;
+  const client::FetchSession::Wanted wanted{
+      .topic_id = id, .fetch_offset = call.offset, .partition_max_bytes = call.bytes_max};
+  protocol::FetchRequest request = client::sessionless_fetch({{call.partition, wanted}});
   request.isolation_level = static_cast<std::int8_t>(call.isolation);
-  request.session_epoch = -1;
   request.max_wait_ms = static_cast<std::int32_t>(to_milliseconds(call.wait_max));
   request.min_bytes = call.wait_max > Duration{} ? 1 : 0;
   request.max_bytes = call.bytes_max;
-  auto& topic = request.topics.emplace_back();
-  topic.topic = call.partition.topic;
-  topic.topic_id = id;
-  auto& one = topic.partitions.emplace_back();
-  one.partition = call.partition.partition;
-  one.fetch_offset = call.offset;
-  one.partition_max_bytes = call.bytes_max;
   co_return co_await (*leader)->call(std::move(request), options);
 }
 

@@ -1,9 +1,9 @@
 // The faults that an operator causes through the brokers' APIs, and the logs that they destroy.
 #include "client/producer/transactional_producer.h"
+#include "client/routing/admin_requests.h"
 #include "protocol/messages/alter_client_quotas.h"
 #include "protocol/messages/create_acls.h"
 #include "protocol/messages/create_partitions.h"
-#include "protocol/messages/create_topics.h"
 #include "protocol/messages/delete_acls.h"
 #include "protocol/messages/delete_records.h"
 #include "protocol/messages/delete_topics.h"
@@ -229,11 +229,8 @@ asio::awaitable<void> Injector::recreate(const Fault& it) {
       around_.findings.offset_defect = "the coordinator keeps an offset of a deleted topic";
   const minibroker::TopicSettings& before = settings_of(it.topic);
   protocol::CreateTopicsRequest request;
-  auto& topic = request.topics.emplace_back();
-  topic.name = it.topic;
-  topic.num_partitions = std::max(1, before.partition_count - it.choice % 2);
-  topic.replication_factor = static_cast<std::int16_t>(before.replication_factor);
-  for (const auto& [name, value] : before.config) topic.configs.push_back({name, value});
+  client::add_new_topic(request, it.topic, std::max(1, before.partition_count - it.choice % 2),
+                        before.replication_factor, before.config);
   co_await create_partitions(std::move(request), 1);
 }
 
