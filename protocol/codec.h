@@ -16,6 +16,9 @@ namespace fencepost::protocol {
 
 class Annotation;
 class JsonValue;
+namespace walk {
+struct MessageTable;
+}  // namespace walk
 
 // One field as `fencepost api` and the schema test show it.
 struct FieldDescription {
@@ -47,6 +50,8 @@ struct Codec {
   static std::string to_json(const Message& message, int version);
   static Result<Message> from_json(const JsonValue& json, int version);
   static std::vector<FieldDescription> describe();
+  // The fields as data, for message_view.h.
+  static const walk::MessageTable& table();
 
   // Conversions for callers that do not need the message itself; see MessageType.
   static Result<std::string> bytes_to_json(const SharedBytes& bytes, int version);

@@ -35,7 +35,9 @@ StructTable complete_table(std::string_view type_name, std::span<FieldTable> fie
     has_tagged_fields = has_tagged_fields || !field.tagged_versions.is_empty();
   }
   // NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): there is one member more than fields
-  return {type_name, fields, offset_of(*members), defaults, has_tagged_fields};
+  StructTable table{type_name, fields, offset_of(*members), defaults, has_tagged_fields};
+  table.roles = index_roles(table);
+  return table;
 }
 
 std::optional<Error> decode_message(const MessageTable& type, const void* source, int version,

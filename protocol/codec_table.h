@@ -16,6 +16,7 @@
 #include "protocol/base/bytes.h"
 #include "protocol/base/uuid.h"
 #include "protocol/field.h"
+#include "protocol/field_role.h"
 
 namespace fencepost::protocol::walk {
 
@@ -79,6 +80,7 @@ struct StructTable {
   std::size_t unknown_tagged_fields_offset;
   const void* default_value;
   bool has_tagged_fields;  // in any version
+  RoleIndex roles = {};
 };
 
 template <class T>

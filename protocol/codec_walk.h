@@ -172,6 +172,11 @@ Result<Frame> Codec<Message>::recode(const SharedBytes& bytes, int version) {
 }
 
 template <class Message>
+const walk::MessageTable& Codec<Message>::table() {
+  return walk::message_table<Message>;
+}
+
+template <class Message>
 std::vector<FieldDescription> Codec<Message>::describe() {
   return walk::describe(walk::table_of<Message>());
 }

@@ -19,6 +19,7 @@ struct MessageType {
   // shortest ones with the same meaning.
   Result<Frame> (*recode)(const SharedBytes& bytes, int version);
   std::vector<FieldDescription> (*describe)();
+  const walk::MessageTable& (*table)();
 };
 
 template <class Message>
@@ -30,6 +31,7 @@ constexpr MessageType message_type() {
       &Codec<Message>::json_to_bytes,
       &Codec<Message>::recode,
       &Codec<Message>::describe,
+      &Codec<Message>::table,
   };
 }
 

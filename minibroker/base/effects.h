@@ -47,7 +47,7 @@ Reply make_reply(const RequestContext& request, const Response& response) {
   Result<Frame> frame =
       protocol::encode_response(response, request.api_version, request.correlation_id);
   return {request, frame ? std::move(*frame) : Frame(),
-          find_refusal(protocol::walk::table_of<Response>(), &response)};
+          find_refusal(protocol::MessagePart::of(response))};
 }
 
 // Proof that a verification took place and that no marker came since; 0 stands for none

@@ -1,7 +1,5 @@
 #include "minibroker/base/refusal.h"
 
-#include <cstring>
-
 namespace fencepost::minibroker {
 
 namespace {
@@ -32,34 +30,16 @@ bool is_normal_operation(protocol::ErrorCode error) {
   }
 }
 
-std::string error_message_of(const protocol::walk::StructTable& layout, const void* part) {
-  for (const protocol::walk::FieldTable& field : layout.fields)
-    if (field.name == "errorMessage" && field.type->kind == protocol::walk::ValueKind::optional)
-      return static_cast<const std::optional<std::string>*>(field.in(part))->value_or("");
-  return {};
-}
-
 }  // namespace
 
-std::optional<ResponseRefusal> find_refusal(const protocol::walk::StructTable& layout,
-                                            const void* response) {
-  using protocol::walk::ValueKind;
-  for (const protocol::walk::FieldTable& field : layout.fields) {
-    const protocol::walk::ValueType& type = *field.type;
-    const void* value = field.in(response);
-    if (type.kind == ValueKind::int16 &&
-        (field.name == "errorCode" || field.name == "partitionErrorCode")) {
-      protocol::ErrorCode error{};
-      std::memcpy(&error, value, sizeof error);
-      if (!is_normal_operation(error))
-        return ResponseRefusal{error, error_message_of(layout, response)};
-    } else if (type.kind == ValueKind::array && type.inner->kind == ValueKind::structure) {
-      for (std::size_t i = 0, count = type.array_size(value); i < count; ++i)
-        if (auto found = find_refusal(type.inner->table(), type.array_element(value, i)))
-          return found;
-    }
-  }
-  return std::nullopt;
+std::optional<ResponseRefusal> find_refusal(protocol::MessagePart response) {
+  std::optional<ResponseRefusal> found;
+  response.for_each_part([&found](protocol::MessagePart part) {
+    const auto error = part.get<protocol::ErrorCode>(protocol::FieldRole::error);
+    if (!found && !is_normal_operation(error))
+      found = ResponseRefusal{error, part.get<std::string>(protocol::FieldRole::error_message)};
+  });
+  return found;
 }
 
 }  // namespace fencepost::minibroker

@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
-#include "protocol/codec_table.h"
 #include "protocol/error_code.h"
+#include "protocol/message_view.h"
 
 namespace fencepost::minibroker {
 
@@ -14,9 +14,8 @@ struct ResponseRefusal {
   std::string message = {};  // the response's own, if it has one
 };
 
-// The first error at any level of `response`, which `layout` describes. Errors that are part of
-// normal operation do not count: most retriable ones, and those of rebalances and fencing.
-std::optional<ResponseRefusal> find_refusal(const protocol::walk::StructTable& layout,
-                                            const void* response);
+// The first error at any level of `response`. Errors that are part of normal operation do not
+// count: most retriable ones, and those of rebalances and fencing.
+std::optional<ResponseRefusal> find_refusal(protocol::MessagePart response);
 
 }  // namespace fencepost::minibroker

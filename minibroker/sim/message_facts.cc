@@ -2,47 +2,9 @@
 
 #include "protocol/coordinator_type.h"
 #include "protocol/frames.h"
-#include "protocol/messages/add_offsets_to_txn.h"
-#include "protocol/messages/add_partitions_to_txn.h"
-#include "protocol/messages/alter_share_group_offsets.h"
-#include "protocol/messages/consumer_group_describe.h"
-#include "protocol/messages/consumer_group_heartbeat.h"
-#include "protocol/messages/create_partitions.h"
-#include "protocol/messages/create_topics.h"
-#include "protocol/messages/delete_groups.h"
-#include "protocol/messages/delete_records.h"
-#include "protocol/messages/delete_share_group_offsets.h"
-#include "protocol/messages/delete_share_group_state.h"
-#include "protocol/messages/delete_topics.h"
-#include "protocol/messages/describe_groups.h"
-#include "protocol/messages/describe_producers.h"
-#include "protocol/messages/describe_share_group_offsets.h"
-#include "protocol/messages/describe_transactions.h"
-#include "protocol/messages/end_txn.h"
+#include "protocol/message_view.h"
 #include "protocol/messages/fetch.h"
 #include "protocol/messages/find_coordinator.h"
-#include "protocol/messages/heartbeat.h"
-#include "protocol/messages/init_producer_id.h"
-#include "protocol/messages/initialize_share_group_state.h"
-#include "protocol/messages/join_group.h"
-#include "protocol/messages/leave_group.h"
-#include "protocol/messages/list_offsets.h"
-#include "protocol/messages/metadata.h"
-#include "protocol/messages/offset_commit.h"
-#include "protocol/messages/offset_delete.h"
-#include "protocol/messages/offset_fetch.h"
-#include "protocol/messages/offset_for_leader_epoch.h"
-#include "protocol/messages/produce.h"
-#include "protocol/messages/read_share_group_state.h"
-#include "protocol/messages/read_share_group_state_summary.h"
-#include "protocol/messages/share_acknowledge.h"
-#include "protocol/messages/share_fetch.h"
-#include "protocol/messages/share_group_describe.h"
-#include "protocol/messages/share_group_heartbeat.h"
-#include "protocol/messages/sync_group.h"
-#include "protocol/messages/txn_offset_commit.h"
-#include "protocol/messages/write_share_group_state.h"
-#include "protocol/messages/write_txn_markers.h"
 
 namespace fencepost::minibroker {
 
@@ -55,13 +17,31 @@ class FactsOf {
  public:
   FactsOf(sim::MessageFacts& facts, const NamesByNumber& names) : facts_(facts), names_(names) {}
 
-  void operator()(const ProduceRequest& it) {
-    if (it.transactional_id) add_transaction(*it.transactional_id);
-    add_topics(it.topic_data);
+  void read(const AnyMessage& request) {
+    // A member's heartbeat is about its subscription, and not about the partitions that it owns.
+    if (facts_.api_key == ApiKey::consumer_group_heartbeat) return add_part(request.root());
+    request.root().for_each_part([this](MessagePart part) { add_part(part); });
+    if (const auto* fetch = request.as<FetchRequest>()) add_session(*fetch);
+    if (const auto* lookup = request.as<FindCoordinatorRequest>()) add_keys(*lookup);
+  }
+
+ private:
+  void add_part(MessagePart part) {
+    for (const auto& id : part.all<std::string>(FieldRole::transactional_id)) add_transaction(id);
+    // A marker says whose it is by producer id alone.
+    if (facts_.api_key == ApiKey::write_txn_markers && names_.transactional_id)
+      for (const auto id : part.all<std::int64_t>(FieldRole::producer_id))
+        add_transaction(names_.transactional_id(id));
+    for (const auto& id : part.all<std::string>(FieldRole::group_id)) add_group(id);
+    for (const auto& name : part.all<std::string>(FieldRole::topic_names)) add_topic(name, {});
+    if (part.has(FieldRole::topic) || part.has(FieldRole::topic_id))
+      add_topic(part.get<std::string>(FieldRole::topic), part.get<Uuid>(FieldRole::topic_id));
+    if (facts_.topics.empty()) return;
+    for (const auto index : part.all<std::int32_t>(FieldRole::partition))
+      facts_.partitions.push_back({facts_.topics.back().substr(0, copied_topic_name_max), index});
   }
   // In a session it names only what has changed.
-  void operator()(const FetchRequest& it) {
-    add_topics(it.topics);
+  void add_session(const FetchRequest& it) {
     if (it.session_epoch <= 0) return;
     if (names_.fetched_topics)
       for (const std::string& topic : names_.fetched_topics(it.session_id)) add_topic(topic, {});
@@ -71,63 +51,7 @@ class FactsOf {
       facts_.partitions.push_back(std::move(partition));
     }
   }
-  void operator()(const InitProducerIdRequest& it) {
-    if (it.transactional_id) add_transaction(*it.transactional_id);
-  }
-  void operator()(const AddPartitionsToTxnRequest& it) {
-    add_transaction(it.v3_and_below_transactional_id);
-    add_topics(it.v3_and_below_topics);
-    for (const auto& transaction : it.transactions) {
-      add_transaction(transaction.transactional_id);
-      add_topics(transaction.topics);
-    }
-  }
-  void operator()(const AddOffsetsToTxnRequest& it) {
-    add_transaction(it.transactional_id);
-    add_group(it.group_id);
-  }
-  void operator()(const EndTxnRequest& it) { add_transaction(it.transactional_id); }
-  void operator()(const TxnOffsetCommitRequest& it) {
-    add_transaction(it.transactional_id);
-    add_group(it.group_id);
-    add_topics(it.topics);
-  }
-  void operator()(const OffsetCommitRequest& it) {
-    add_group(it.group_id);
-    add_topics(it.topics);
-  }
-  void operator()(const OffsetFetchRequest& it) {
-    add_group(it.group_id);
-    if (it.topics) add_topics(*it.topics);
-    for (const auto& group : it.groups) {
-      add_group(group.group_id);
-      if (group.topics) add_topics(*group.topics);
-    }
-  }
-  void operator()(const OffsetDeleteRequest& it) {
-    add_group(it.group_id);
-    add_topics(it.topics);
-  }
-  void operator()(const ConsumerGroupHeartbeatRequest& it) {
-    add_group(it.group_id);
-    if (!it.subscribed_topic_names) return;
-    for (const std::string& name : *it.subscribed_topic_names) add_topic(name, {});
-  }
-  void operator()(const JoinGroupRequest& it) { add_group(it.group_id); }
-  void operator()(const SyncGroupRequest& it) { add_group(it.group_id); }
-  void operator()(const HeartbeatRequest& it) { add_group(it.group_id); }
-  void operator()(const LeaveGroupRequest& it) { add_group(it.group_id); }
-  void operator()(const DescribeGroupsRequest& it) { add_groups(it.groups); }
-  void operator()(const ConsumerGroupDescribeRequest& it) { add_groups(it.group_ids); }
-  void operator()(const DeleteGroupsRequest& it) { add_groups(it.groups_names); }
-  // A marker says whose it is by producer id alone.
-  void operator()(const WriteTxnMarkersRequest& it) {
-    for (const auto& marker : it.markers) {
-      if (names_.transactional_id) add_transaction(names_.transactional_id(marker.producer_id));
-      add_topics(marker.topics);
-    }
-  }
-  void operator()(const FindCoordinatorRequest& it) {
+  void add_keys(const FindCoordinatorRequest& it) {
     const auto add = [&](const std::string& key) {
       const auto type = static_cast<CoordinatorType>(it.key_type);
       if (type == CoordinatorType::transaction) add_transaction(key);
@@ -135,63 +59,6 @@ class FactsOf {
     };
     add(it.key);
     for (const std::string& key : it.coordinator_keys) add(key);
-  }
-  void operator()(const DescribeTransactionsRequest& it) {
-    for (const std::string& id : it.transactional_ids) add_transaction(id);
-  }
-  void operator()(const ListOffsetsRequest& it) { add_topics(it.topics); }
-  void operator()(const OffsetForLeaderEpochRequest& it) { add_topics(it.topics); }
-  void operator()(const DeleteRecordsRequest& it) { add_topics(it.topics); }
-  void operator()(const DescribeProducersRequest& it) { add_topics(it.topics); }
-  void operator()(const CreateTopicsRequest& it) { add_topics(it.topics); }
-  void operator()(const CreatePartitionsRequest& it) { add_topics(it.topics); }
-  void operator()(const DeleteTopicsRequest& it) {
-    for (const std::string& name : it.topic_names) add_topic(name, {});
-    for (const auto& topic : it.topics) add_topic(topic.name.value_or(""), topic.topic_id);
-  }
-  void operator()(const MetadataRequest& it) {
-    if (!it.topics) return;
-    for (const auto& topic : *it.topics) add_topic(topic.name.value_or(""), topic.topic_id);
-  }
-  void operator()(const ShareGroupHeartbeatRequest& it) {
-    add_group(it.group_id);
-    if (!it.subscribed_topic_names) return;
-    for (const std::string& name : *it.subscribed_topic_names) add_topic(name, {});
-  }
-  void operator()(const ShareGroupDescribeRequest& it) { add_groups(it.group_ids); }
-  void operator()(const DescribeShareGroupOffsetsRequest& it) {
-    for (const auto& group : it.groups) {
-      add_group(group.group_id);
-      if (group.topics) add_topics(*group.topics);
-    }
-  }
-  // The other requests of share groups.
-  template <class Request>
-  void operator()(const Request& it) {
-    add_group(std::optional<std::string>(it.group_id).value_or(""));
-    add_topics(it.topics);
-  }
-
- private:
-  template <class Topics>
-  void add_topics(const Topics& topics) {
-    for (const auto& it : topics) {
-      Uuid id;
-      std::string name;
-      if constexpr (requires { it.topic_id; }) id = it.topic_id;
-      if constexpr (requires { it.name; }) name = it.name;
-      if constexpr (requires { it.topic; }) name = it.topic;
-      if constexpr (requires { it.topic_name; }) name = it.topic_name;
-      add_topic(name, id);
-      if constexpr (requires { it.partitions; }) add_partitions(it.partitions);
-      if constexpr (requires { it.partition_data; }) add_partitions(it.partition_data);
-      if constexpr (requires { it.partition_indexes; }) add_partitions(it.partition_indexes);
-    }
-  }
-  template <class Partitions>
-  void add_partitions(const Partitions& partitions) {
-    const std::string topic = facts_.topics.back().substr(0, copied_topic_name_max);
-    for (const auto& it : partitions) facts_.partitions.push_back({topic, partition_index_of(it)});
   }
   void add_topic(const std::string& name, const Uuid& id) {
     facts_.topics.push_back(name.empty() && names_.topic ? names_.topic(id) : name);
@@ -202,33 +69,17 @@ class FactsOf {
   void add_group(const std::string& id) {
     if (!id.empty()) facts_.group_ids.push_back(id);
   }
-  void add_groups(const std::vector<std::string>& ids) {
-    for (const std::string& id : ids) add_group(id);
-  }
 
   sim::MessageFacts& facts_;
   const NamesByNumber& names_;
 };
 
-// Of an API that is not named here there is nothing that a rule could aim at.
-void read_body_facts(Reader& reader, int version, ApiKey api_key, FactsOf add) {
-  with_message_of<
-      ProduceRequest, FetchRequest, ListOffsetsRequest, MetadataRequest, OffsetCommitRequest,
-      OffsetFetchRequest, FindCoordinatorRequest, DeleteRecordsRequest, InitProducerIdRequest,
-      OffsetForLeaderEpochRequest, AddPartitionsToTxnRequest, AddOffsetsToTxnRequest, EndTxnRequest,
-      WriteTxnMarkersRequest, TxnOffsetCommitRequest, DescribeProducersRequest,
-      DescribeTransactionsRequest, OffsetDeleteRequest, ConsumerGroupHeartbeatRequest,
-      JoinGroupRequest, SyncGroupRequest, HeartbeatRequest, LeaveGroupRequest,
-      DescribeGroupsRequest, ConsumerGroupDescribeRequest, DeleteGroupsRequest, CreateTopicsRequest,
-      CreatePartitionsRequest, DeleteTopicsRequest, ShareGroupHeartbeatRequest,
-      ShareGroupDescribeRequest, ShareFetchRequest, ShareAcknowledgeRequest,
-      InitializeShareGroupStateRequest, ReadShareGroupStateRequest, WriteShareGroupStateRequest,
-      DeleteShareGroupStateRequest, ReadShareGroupStateSummaryRequest,
-      DescribeShareGroupOffsetsRequest, AlterShareGroupOffsetsRequest,
-      DeleteShareGroupOffsetsRequest>(api_key, [&]<class Request>(std::type_identity<Request>) {
-    Request request;
-    if (Codec<Request>::decode(reader, version, request)) add(request);
-  });
+// A rule for a topic does not hit these requests of operators, although they can name topics.
+bool is_cluster_request(ApiKey key) {
+  return key == ApiKey::alter_partition_reassignments || key == ApiKey::alter_replica_log_dirs ||
+         key == ApiKey::describe_log_dirs || key == ApiKey::describe_quorum ||
+         key == ApiKey::describe_topic_partitions || key == ApiKey::elect_leaders ||
+         key == ApiKey::list_partition_reassignments;
 }
 
 }  // namespace
@@ -241,7 +92,10 @@ sim::MessageFacts facts_of(const SharedBytes& frame, const NamesByNumber& names)
   const std::optional<RequestHeader> header = read_request_header(reader);
   if (!header) return facts;
   facts.client_id = header->client_id.value_or("");
-  read_body_facts(reader, header->request_api_version, facts.api_key, FactsOf(facts, names));
+  if (is_cluster_request(facts.api_key)) return facts;
+  const MessageType& type = find_api(facts.api_key)->request;
+  if (const auto request = AnyMessage::decode(type, reader, header->request_api_version))
+    FactsOf(facts, names).read(*request);
   return facts;
 }
 

@@ -24,26 +24,6 @@ struct NamesByNumber {
 // A name is copied for each partition, so it is cut just past the longest legal length.
 constexpr std::size_t copied_topic_name_max = 250;
 
-// The part of a message that is about one partition. Kafka has three names for its index.
-template <class Part>
-concept PartitionPart = requires(Part it) {
-  it.partition_index;
-}
-|| requires(Part it) {
-  it.partition;
-}
-|| requires(Part it) {
-  it.index;
-};
-
-template <class Part>
-std::int32_t partition_index_of(const Part& it) {
-  if constexpr (!PartitionPart<Part>) return it;
-  if constexpr (requires { it.partition_index; }) return it.partition_index;
-  if constexpr (requires { it.partition; }) return it.partition;
-  if constexpr (requires { it.index; }) return it.index;
-}
-
 // What cannot be read stays empty.
 sim::MessageFacts facts_of(const SharedBytes& frame, const NamesByNumber& names);
 std::string client_id_of(const SharedBytes& frame);

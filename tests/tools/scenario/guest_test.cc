@@ -81,6 +81,13 @@ TEST_CASE("Only the run's own share groups can be changed", "[tools][guest]") {
   check_group_of(protocol::DeleteShareGroupOffsetsRequest());
 }
 
+TEST_CASE("A share session without a group is refused", "[tools][guest]") {
+  GuestLedger ledger("run-");
+  protocol::ShareFetchRequest request;
+  request.group_id.reset();
+  CHECK_FALSE(is_admitted(ledger, request, 1));
+}
+
 TEST_CASE("A guest cannot look for a share coordinator", "[tools][guest]") {
   GuestLedger ledger("run-");
   protocol::FindCoordinatorRequest request;

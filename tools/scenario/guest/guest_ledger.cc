@@ -6,17 +6,10 @@
 #include "protocol/catalog.h"
 #include "protocol/coordinator_type.h"
 #include "protocol/frames.h"
-#include "protocol/messages/alter_partition_reassignments.h"
-#include "protocol/messages/alter_share_group_offsets.h"
-#include "protocol/messages/create_partitions.h"
-#include "protocol/messages/delete_groups.h"
-#include "protocol/messages/delete_share_group_offsets.h"
-#include "protocol/messages/delete_topics.h"
+#include "protocol/message_view.h"
 #include "protocol/messages/elect_leaders.h"
 #include "protocol/messages/find_coordinator.h"
 #include "protocol/messages/incremental_alter_configs.h"
-#include "protocol/messages/share_fetch.h"
-#include "protocol/messages/share_group_heartbeat.h"
 #include "tools/scenario/report/shown_apis.h"
 
 namespace fencepost::scenario {
@@ -70,15 +63,57 @@ bool is_read_only(protocol::ApiKey key) {
   return read_only.contains(key);
 }
 
-// For the requests that name one group, one transactional id, or else a list of topics.
-template <class Request>
-void add_changed(const Request& it, ChangedNames& names) {
-  if constexpr (requires { it.transactional_id; })
-    names.transactional_ids.push_back(it.transactional_id);
-  if constexpr (requires { it.group_id; })
-    names.groups.push_back(it.group_id);
-  else if constexpr (!requires { it.transactional_id; })
-    for (const auto& topic : it.topics) names.topics.push_back(topic.name);
+// These only refer to topics, and change the state of their group.
+bool changes_only_group(protocol::ApiKey key) {
+  using enum protocol::ApiKey;
+  return key == consumer_group_heartbeat || key == offset_commit || key == txn_offset_commit ||
+         key == offset_delete || key == alter_share_group_offsets ||
+         key == delete_share_group_offsets;
+}
+
+// A guest may send an API only after somebody has checked that it changes nothing but what it
+// names. Unlike a Fetch, a ShareFetch locks records and counts their deliveries.
+bool changes_what_it_names(protocol::ApiKey key) {
+  using enum protocol::ApiKey;
+  for (const protocol::ApiKey it : {produce,
+                                    init_producer_id,
+                                    add_partitions_to_txn,
+                                    add_offsets_to_txn,
+                                    end_txn,
+                                    write_txn_markers,
+                                    join_group,
+                                    sync_group,
+                                    heartbeat,
+                                    leave_group,
+                                    delete_groups,
+                                    create_topics,
+                                    create_partitions,
+                                    delete_topics,
+                                    delete_records,
+                                    elect_leaders,
+                                    alter_partition_reassignments,
+                                    share_group_heartbeat,
+                                    share_fetch,
+                                    share_acknowledge})
+    if (it == key) return true;
+  return changes_only_group(key);
+}
+
+void add_named(protocol::ApiKey key, protocol::MessagePart part, ChangedNames& names) {
+  using Role = protocol::FieldRole;
+  const auto append = [part](Role role, std::vector<std::string>& list) {
+    for (const std::string& name : part.all<std::string>(role)) list.push_back(name);
+  };
+  append(Role::transactional_id, names.transactional_ids);
+  append(Role::group_id, names.groups);
+  // The null group of a share session is not this run's.
+  if (part.has(Role::member_id) && names.groups.empty()) names.groups.emplace_back();
+  if (changes_only_group(key)) return;
+  append(Role::topic_names, names.topics);
+  if (part.has(Role::topic_id))
+    names.add_topic(part.get<std::string>(Role::topic), part.get<Uuid>(Role::topic_id));
+  else
+    append(Role::topic, names.topics);
 }
 
 void add_changed(const protocol::MetadataRequest& it, ChangedNames& names) {
@@ -91,50 +126,6 @@ void add_changed(const protocol::FetchRequest& it, ChangedNames& names) {
   names.has_whole_cluster = it.replica_id >= 0 || it.replica_state.replica_id >= 0;
   for (const auto& topic : it.topics)
     if (!topic.topic_id.is_zero()) names.fetched_ids.push_back(topic.topic_id);
-}
-
-void add_changed(const protocol::ProduceRequest& it, ChangedNames& names) {
-  if (it.transactional_id) names.transactional_ids.push_back(*it.transactional_id);
-  for (const auto& topic : it.topic_data) names.add_topic(topic.name, topic.topic_id);
-}
-
-void add_changed(const protocol::InitProducerIdRequest& it, ChangedNames& names) {
-  if (it.transactional_id) names.transactional_ids.push_back(*it.transactional_id);
-}
-
-void add_changed(const protocol::AddPartitionsToTxnRequest& it, ChangedNames& names) {
-  if (it.transactions.empty()) names.transactional_ids.push_back(it.v3_and_below_transactional_id);
-  for (const auto& topic : it.v3_and_below_topics) names.topics.push_back(topic.name);
-  for (const auto& transaction : it.transactions) {
-    names.transactional_ids.push_back(transaction.transactional_id);
-    for (const auto& topic : transaction.topics) names.topics.push_back(topic.name);
-  }
-}
-
-void add_changed(const protocol::TxnOffsetCommitRequest& it, ChangedNames& names) {
-  names.transactional_ids.push_back(it.transactional_id);
-  names.groups.push_back(it.group_id);
-  names.producer_id = it.producer_id;
-}
-
-void add_changed(const protocol::WriteTxnMarkersRequest& it, ChangedNames& names) {
-  for (const auto& marker : it.markers)
-    for (const auto& topic : marker.topics) names.topics.push_back(topic.name);
-}
-
-void add_changed(const protocol::DeleteTopicsRequest& it, ChangedNames& names) {
-  names.topics = it.topic_names;
-  for (const auto& topic : it.topics) names.add_topic(topic.name.value_or(""), topic.topic_id);
-}
-
-void add_changed(const protocol::DeleteGroupsRequest& it, ChangedNames& names) {
-  names.groups = it.groups_names;
-}
-
-void add_changed(const protocol::ElectLeadersRequest& it, ChangedNames& names) {
-  names.has_whole_cluster = !it.topic_partitions;
-  if (it.topic_partitions)
-    for (const auto& topic : *it.topic_partitions) names.topics.push_back(topic.topic);
 }
 
 void add_changed(const protocol::IncrementalAlterConfigsRequest& it, ChangedNames& names) {
@@ -152,39 +143,24 @@ void add_changed(const protocol::FindCoordinatorRequest& it, ChangedNames& names
   names.has_whole_cluster = it.key_type == static_cast<int>(protocol::CoordinatorType::share);
 }
 
-void add_changed(const protocol::ShareGroupHeartbeatRequest& it, ChangedNames& names) {
-  names.groups.push_back(it.group_id);
-  if (it.subscribed_topic_names) names.topics = *it.subscribed_topic_names;
-}
-
-// Unlike a Fetch, a ShareFetch locks records and counts their deliveries.
-template <class Request>
-requires requires(Request it) {
-  it.share_session_epoch;
-}
-void add_changed(const Request& it, ChangedNames& names) {
-  names.groups.push_back(it.group_id.value_or(""));
-  for (const auto& topic : it.topics) names.add_topic("", topic.topic_id);
-}
-
 ChangedNames changed_by(protocol::ApiKey key, int version, const SharedBytes& body) {
   using namespace protocol;  // the messages
   ChangedNames names;
-  const auto take = [&](auto type) {
-    const auto request = Codec<typename decltype(type)::type>::decode(body, version);
-    if (request.ok()) add_changed(*request, names);
-    if (!request) names.has_whole_cluster = true;
+  const protocol::Api* api = find_api(key);
+  const auto request =
+      api == nullptr ? std::nullopt : AnyMessage::decode(api->request, body, version);
+  if (request && changes_what_it_names(key)) {
+    request->root().for_each_part([&](MessagePart part) { add_named(key, part, names); });
+    if (const auto* it = request->as<TxnOffsetCommitRequest>()) names.producer_id = it->producer_id;
+    if (const auto* it = request->as<ElectLeadersRequest>())
+      names.has_whole_cluster = !it->topic_partitions;
+    return names;
+  }
+  const auto take = [&]<class Request>(std::type_identity<Request>) {
+    add_changed(*request->template as<Request>(), names);
   };
-  if (!with_message_of<MetadataRequest, FetchRequest, ProduceRequest, InitProducerIdRequest,
-                       AddPartitionsToTxnRequest, AddOffsetsToTxnRequest, TxnOffsetCommitRequest,
-                       EndTxnRequest, WriteTxnMarkersRequest, JoinGroupRequest, SyncGroupRequest,
-                       HeartbeatRequest, LeaveGroupRequest, ConsumerGroupHeartbeatRequest,
-                       OffsetCommitRequest, OffsetDeleteRequest, DeleteGroupsRequest,
-                       CreateTopicsRequest, CreatePartitionsRequest, DeleteTopicsRequest,
-                       DeleteRecordsRequest, ElectLeadersRequest, IncrementalAlterConfigsRequest,
-                       AlterPartitionReassignmentsRequest, FindCoordinatorRequest,
-                       ShareGroupHeartbeatRequest, ShareFetchRequest, ShareAcknowledgeRequest,
-                       AlterShareGroupOffsetsRequest, DeleteShareGroupOffsetsRequest>(key, take))
+  if (!request || !with_message_of<MetadataRequest, FetchRequest, IncrementalAlterConfigsRequest,
+                                   FindCoordinatorRequest>(key, take))
     names.has_whole_cluster = true;
   return names;
 }

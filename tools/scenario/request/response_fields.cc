@@ -6,6 +6,7 @@
 #include "protocol/base/text.h"
 #include "protocol/base/utf8.h"
 #include "protocol/json.h"
+#include "protocol/message_view.h"
 #include "tools/scenario/parse/records.h"
 #include "tools/scenario/run/answer.h"
 
@@ -52,20 +53,6 @@ Node fetched_records(const SharedBytes& bytes) {
       list.items.push_back(fetched_record(batch, record));
   }
   return list;
-}
-
-protocol::ErrorCode first_error_in(const Node& node) {
-  std::optional<std::int16_t> own;
-  for (const char* name : {"errorCode", "partitionErrorCode", "acknowledgeErrorCode"})
-    if (const Node* field = node.find(name); field != nullptr && own.value_or(0) == 0)
-      own = parse_number<std::int16_t>(field->find("id")->text);
-  auto code = static_cast<protocol::ErrorCode>(own.value_or(0));
-  const auto search = [&code](const Node& part) {
-    if (code == protocol::ErrorCode::none && !part.is_scalar()) code = first_error_in(part);
-  };
-  for (const Node& item : node.items) search(item);
-  for (const Node::Entry& entry : node.entries) search(entry.value);
-  return code;
 }
 
 class FieldReader {
@@ -191,7 +178,8 @@ Result<ResponseFields> decode_fields(const protocol::Api& api, int version, cons
   FieldReader reader(naming, topic_name);
   Result<Node> values = reader.message(api.response, body, version);
   if (!values) return values.error();
-  const protocol::ErrorCode error = first_error_in(*values);
+  const protocol::ErrorCode error =
+      protocol::AnyMessage::decode(api.response, body, version).value().root().first_error();
   return ResponseFields{std::move(*values), error, reader.has_unknown_topic_ids()};
 }
 
