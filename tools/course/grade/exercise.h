@@ -1,4 +1,4 @@
-// An exercise, parsed from the files of its folder. scenarios/exercises/README.md has the format.
+// An exercise, parsed from its folder. scenarios/exercises/AUTHORING.md has the format.
 #pragma once
 
 #include <cstdint>
