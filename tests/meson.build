@@ -3,7 +3,10 @@ catch2 = dependency('catch2')
 unoptimised = ['optimization=0']
 # A few tests try everything where that takes seconds, and samples of it in other builds.
 exhaustive = get_option('optimization') in ['2', '3'] and get_option('b_sanitize') == 'none'
-effort = {'TEST_EXHAUSTIVE': exhaustive ? '1' : '0'}
+add_test_setup('whole', env: {'TEST_EXHAUSTIVE': exhaustive ? '1' : '0'}, is_default: true)
+# Plain tools/test builds and runs the suite "quick" with this setup. A test in that suite takes
+# seconds, downloads nothing, and needs only what `tools/prepare test` installs.
+add_test_setup('samples', env: {'TEST_EXHAUSTIVE': '0'})
 test_main = static_library('test_main', 'test_main.cc', override_options: unoptimised,
   dependencies: [catch2], include_directories: root)
 
@@ -47,5 +50,5 @@ if get_option('b_sanitize') == 'none'
   test('tidy', executable('tidy_test', files('source_text.cc', 'tidy_test.cc'),
     override_options: unoptimised,
     cpp_args: '-DFENCEPOST_SOURCE_ROOT="' + meson.project_source_root() + '"',
-    link_with: test_main, dependencies: [catch2], include_directories: root))
+    link_with: test_main, dependencies: [catch2], include_directories: root), suite: 'quick')
 endif

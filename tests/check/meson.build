@@ -3,11 +3,16 @@ test('check parts', executable('check_test', 'cause_test.cc', 'dependency_test.c
   'java_options_test.cc', 'judge_test.cc', 'plan_test.cc', 'verdict_test.cc', 'wire_test.cc',
   'postcondition_test.cc',
   cpp_args: '-DPOSTCONDITIONS_PAGE="@0@"'.format(meson.project_source_root() / 'tools/check/POSTCONDITIONS.md'),
-  override_options: unoptimised, link_with: test_main, dependencies: [command_parts, catch2]))
+  override_options: unoptimised, link_with: test_main, dependencies: [command_parts, catch2]),
+  suite: 'quick')
+# These cases need no other client.
+test('check sample', find_program('command.py'),
+  args: [fencepost, 'usage', 'never_connected', 'fence', exhaustive ? 'no_fence' : []],
+  timeout: 400, priority: 1, suite: 'quick')
 # All cases side by side are too slow under the sanitizers.
-check_cases = get_option('b_sanitize') == 'none' ? [] : ['usage', 'never_connected', 'fence']
-test('check command', find_program('command.py'), args: [fencepost, check_cases], timeout: 400,
-  priority: 1)
+if get_option('b_sanitize') == 'none'
+  test('check command', find_program('command.py'), args: fencepost, timeout: 400, priority: 1)
+endif
 program_cases = get_option('b_sanitize') == 'none' ? [] : ['usage', 'source']
 test('check programs', find_program('programs.py'), args: [fencepost, program_cases], timeout: 600,
   priority: 1)

@@ -25,12 +25,13 @@ test('client', executable('client_test', files(
   'lasting_conditions_test.cc',
   'dialer_test.cc',
 ), override_options: unoptimised, link_with: [test_main, client_world],
-  dependencies: [client, minibroker, certificates, simulated_cluster, catch2]))
+  dependencies: [client, minibroker, certificates, simulated_cluster, catch2]), suite: 'quick')
 
 settings_page = executable('settings_page', 'settings_page.cc', override_options: unoptimised,
   dependencies: [client])
 test('settings page', find_program('sh'),
-  args: ['-c', '"$0" | diff -u "$1" -', settings_page, files('../../client/SETTINGS.md')])
+  args: ['-c', '"$0" | diff -u "$1" -', settings_page, files('../../client/SETTINGS.md')],
+  suite: 'quick')
 
 test('client blocking', executable('blocking_test', files(
   'consumer_test.cc',
@@ -38,7 +39,7 @@ test('client blocking', executable('blocking_test', files(
   'exactly_once_session_test.cc',
   'producer_test.cc',
 ), override_options: unoptimised, link_with: test_main,
-  dependencies: [client_blocking, minibroker_server, catch2]), timeout: 240)
+  dependencies: [client_blocking, minibroker_server, catch2]), timeout: 240, suite: 'quick')
 
 client_threads = executable('threads', 'threads.cc', override_options: unoptimised,
   dependencies: [client_blocking])
@@ -65,8 +66,12 @@ client_simulation = executable('client_simulation', files(
   'simulation/transaction_loop.cc',
   'simulation/wire_watch.cc',
 ), override_options: hardly_optimised, dependencies: [simulated_clients])
-test('client simulation', client_simulation, timeout: 400, priority: 1,
-  args: ['seed=1', exhaustive ? 'runs=1500' : 'runs=20'])
+test('client simulation sample', client_simulation, args: ['seed=1', 'runs=20'], timeout: 400,
+  suite: 'quick')
+if exhaustive
+  test('client simulation', client_simulation, args: ['seed=1', 'runs=1500'], timeout: 400,
+    priority: 1)
+endif
 test('client simulation twice', client_simulation, timeout: 120,
   args: ['seed=2000', 'twice=1', exhaustive ? 'runs=40' : 'runs=2'])
 
@@ -80,7 +85,7 @@ test('client in virtual time', executable('virtual_time_test', files(
   'simulation/tokens.cc',
   'transaction_loop_test.cc',
 ), override_options: unoptimised, link_with: [test_main, client_world],
-  dependencies: [simulated_clients, catch2]), env: effort, timeout: 600)
+  dependencies: [simulated_clients, catch2]), suite: 'quick', timeout: 600)
 
 reported_services = executable('reported_services', files(
   'services/errors.cc',

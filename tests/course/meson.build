@@ -1,6 +1,8 @@
 # `fencepost course`. tests/long/site takes the same journeys through the static site.
+test('course_server', find_program('server.py'), args: [fencepost],
+  suite: ['interop', 'quick'], env: interop_environment, timeout: 400)
 # The sanitizers see the same code in the server's test, without the cost of a browser.
-foreach name : get_option('b_sanitize') == 'none' ? ['server', 'pages'] : ['server']
-  test('course_' + name, find_program(name + '.py'), args: [fencepost],
+if get_option('b_sanitize') == 'none'
+  test('course_pages', find_program('pages.py'), args: [fencepost],
     suite: 'interop', env: interop_environment, timeout: 400)
-endforeach
+endif

@@ -6,6 +6,6 @@ if rdkafka.found() and add_languages('c', native: false, required: false)
   foreach brokers : ['1', '3']
     test('crash_' + brokers, find_program('crash.py'),
       args: [fencepost, crash_client, '--rounds', rounds, '--brokers', brokers],
-      suite: 'crash', timeout: 180)
+      suite: 'crash', env: interop_environment, timeout: 180)
   endforeach
 endif

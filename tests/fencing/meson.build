@@ -1,7 +1,7 @@
 owner_world = static_library('owner_world', 'owner_world.cc', override_options: unoptimised,
   dependencies: [fencing, simulated_cluster])
 
-test('fencing', executable('fencing_test', files(
+fencing_test = executable('fencing_test', files(
   'generation_fence_test.cc',
   'offset_ledger_test.cc',
   'partition_owner_test.cc',
@@ -26,13 +26,18 @@ test('fencing', executable('fencing_test', files(
   'waiting_records_test.cc',
   'simulation_test.cc',
 ), override_options: unoptimised, link_with: [test_main, client_world, owner_world],
-  dependencies: [fencing_example, simulated_cluster, catch2]),
-  args: exhaustive ? [] : ['~[simulation]'], timeout: 120)
+  dependencies: [fencing_example, simulated_cluster, catch2])
+test('fencing', fencing_test, args: '~[simulation]', timeout: 120, suite: 'quick')
 
 executable('threads', 'threads.cc', build_by_default: false, dependencies: [fencing_example])
 
-test('simulation', fencepost, timeout: 400, priority: 1,
-  args: ['torture', '--simulated', '--runs', exhaustive ? '1000' : '8'])
+test('simulation sample', fencepost, timeout: 400, priority: 1,
+  args: ['torture', '--simulated', '--runs', '8'], suite: 'quick')
+if exhaustive
+  test('simulation', fencepost, timeout: 400, priority: 1,
+    args: ['torture', '--simulated', '--runs', '1000'])
+  test('fencing simulation', fencing_test, args: '[simulation]', timeout: 120)
+endif
 test('simulation of a backlog behind a flaky sink', fencepost, timeout: 120,
   args: ['torture', '--simulated', '--runs', '1', '--seed', '905237'])
 test('simulation of a standstill that outlasts a restart', fencepost, timeout: 120,
@@ -50,4 +55,4 @@ fencing_claims = executable('fencing_claims', files(
   'claims/writer_test.cc',
 ), override_options: unoptimised, link_with: [test_main, owner_world],
   dependencies: [fencing_example, simulated_cluster, catch2])
-test('fencing_claims', fencing_claims, env: effort)
+test('fencing_claims', fencing_claims, suite: 'quick')

@@ -4,15 +4,15 @@ interop_run = find_program('run')
 interop_environment = environment({'PYTHONDONTWRITEBYTECODE': '1'})
 
 test('garbage', interop_run, args: [fencepost, '--', files('garbage.py')],
-  suite: 'interop', env: interop_environment, timeout: 60)
+  suite: ['interop', 'quick'], env: interop_environment, timeout: 60)
 test('lifecycle', find_program('lifecycle.py'), args: [fencepost],
-  suite: 'interop', env: interop_environment, timeout: 60)
+  suite: ['interop', 'quick'], env: interop_environment, timeout: 60)
 test('everyday', find_program('everyday.py'), args: [fencepost],
-  suite: 'interop', env: interop_environment, timeout: 120)
+  suite: ['interop', 'quick'], env: interop_environment, timeout: 120)
 test('control', find_program('control.py'), args: [fencepost],
-  suite: 'interop', env: interop_environment, timeout: 120)
+  suite: ['interop', 'quick'], env: interop_environment, timeout: 120)
 test('transaction_commands', find_program('transaction_commands.py'), args: [fencepost],
-  suite: 'interop', env: interop_environment, timeout: 240)
+  suite: ['interop', 'quick'], env: interop_environment, timeout: 240)
 test('group_lag', find_program('group_lag.py'), args: [fencepost],
   suite: 'interop', env: interop_environment, timeout: 300)
 test('guest_run', find_program('guest_run.py'), args: [fencepost],
@@ -24,7 +24,7 @@ foreach nodes : ['1', '3']
   test('conform_' + nodes, interop_run,
     args: [fencepost, '--brokers', nodes, '-c', 'group.initial.rebalance.delay.ms=0', '--',
       fencepost, 'conform', '--programs', '6', '--steps', '40', '--bootstrap'],
-    suite: 'interop', timeout: 120)
+    suite: ['interop', 'quick'], timeout: 120)
 endforeach
 
 test('security', find_program('security.py'), args: [fencepost],
@@ -37,10 +37,10 @@ test('client_threads', interop_run,
     '--', client_threads],
   suite: 'interop', timeout: 240)
 
-foreach client : ['kcat', 'java_transaction']
-  test(client, interop_run, args: [fencepost, '--', files(client)],
-    suite: 'interop', timeout: 240)
-endforeach
+test('kcat', interop_run, args: [fencepost, '--', files('kcat')],
+  suite: ['interop', 'quick'], timeout: 240)
+test('java_transaction', interop_run, args: [fencepost, '--', files('java_transaction')],
+  suite: 'interop', timeout: 240)
 
 # What is installed is not built with sanitizers; and of the others, what works most is no code of ours,
 # waits for time to pass, or asks for what the tests above have asked for.
@@ -57,7 +57,7 @@ if get_option('b_sanitize') == 'none'
       suite: 'interop', env: interop_environment, timeout: 300)
   endforeach
   test('worker', find_program('worker.py'), args: [fencepost],
-    suite: 'interop', env: interop_environment, timeout: 240)
+    suite: ['interop', 'quick'], env: interop_environment, timeout: 240)
   # Sessions as short as a real broker allows for members of the classic protocol.
   test('single_writer', interop_run,
     args: [fencepost, '-c', 'group.initial.rebalance.delay.ms=0',

@@ -12,4 +12,4 @@ if get_option('b_sanitize') == 'none'
     suite: 'interop', env: interop_environment, timeout: 300)
 endif
 test('labs', find_program('labs.py'), args: [fencepost],
-  suite: 'interop', env: interop_environment, timeout: 120)
+  suite: ['interop', 'quick'], env: interop_environment, timeout: 120)

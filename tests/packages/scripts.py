@@ -6,6 +6,7 @@ A stand-in replaces tools/prepare, so nothing is installed.
 
 import functools
 import shutil
+import subprocess
 import sys
 import tempfile
 from collections.abc import Callable
@@ -16,9 +17,12 @@ from shell import ROOT, run
 sys.path.insert(0, str(ROOT / "tests/interop"))
 import cases
 
-COPIED = ["tools/build", "tools/demo", "tools/test", "tests/count_results.py", ".ci/run"]
+COPIED = ["tools/build", "tools/demo", "tools/test", ".ci/run"]
+COPIED += ["tests/count_results.py", "tests/suite_targets.py"]
 # Like Meson's unity files, the target names its source by an absolute path.
 PROJECT = """project('tiny')
+add_test_setup('whole', env: {'TEST_EXHAUSTIVE': '1'}, is_default: true)
+add_test_setup('samples', env: {'TEST_EXHAUSTIVE': '0'})
 custom_target('fencepost', output: 'fencepost', build_by_default: true,
   command: ['cp', meson.project_source_root() / 'program', '@OUTPUT@'])
 """
@@ -30,10 +34,10 @@ def write_script(path: Path, text: str) -> None:
     path.chmod(0o755)
 
 
-def add_test(root: Path, name: str, script: str) -> None:
+def add_test(root: Path, name: str, script: str, options: str = "suite: 'quick'") -> None:
     write_script(root / name, script)
     with open(root / "meson.build", "a") as project:
-        project.write(f"test('{name}', find_program('{name}'), is_parallel: false)\n")
+        project.write(f"test('{name}', find_program('{name}'), is_parallel: false, {options})\n")
 
 
 def commit_all(root: Path) -> None:
@@ -54,6 +58,26 @@ def in_checkout(case: Callable[[Path], None]) -> None:
         write_script(root / "program", "exit 41")
         (root / "meson.build").write_text(PROJECT)
         case(root)
+
+
+def only_the_quick_suite_is_built_and_run_without_options(root: Path) -> None:
+    target = "depends: custom_target(output: '{}', command: ['touch', '@OUTPUT@'])"
+    quick = "suite: ['other', 'quick'], " + target.format("small")
+    add_test(root, "quick", '[ -e small ] && [ "$TEST_EXHAUSTIVE" = 0 ]', quick)
+    add_test(root, "slow", "exit 1", target.format("large"))
+    output = run(root / "tools/test")
+    assert output.endswith("\n1 passed, 0 failed, 0 skipped\n"), output
+    assert not (root / "build/large").exists()
+
+
+def a_result_reaches_a_pipe_before_the_next_test_ends(root: Path) -> None:
+    add_test(root, "first", "")
+    add_test(root, "second", "until [ -e ../seen ]; do sleep 0.1; done")
+    with subprocess.Popen([root / "tools/test"], stdout=subprocess.PIPE, text=True) as process:
+        for line in process.stdout:
+            if "first" in line and "OK" in line:
+                (root / "seen").touch()
+    assert process.returncode == 0
 
 
 def a_run_that_meson_did_not_finish_fails(root: Path) -> None:
@@ -134,7 +158,7 @@ def ci_stops_at_once_without_the_history(root: Path) -> None:
 
 
 def add_passing_ci_steps(root: Path) -> None:
-    add_test(root, "protocol", "")
+    add_test(root, "protocol", '[ "$TEST_EXHAUSTIVE" = 1 ]', "suite: 'other'")
     steps = ["tools/layout", "tools/lint", "tests/released/check", "tests/fuzz/run", "program"]
     steps += ["tests/long/differential", "tests/long/releases", "tests/long/single-writer"]
     for step in steps:
@@ -203,6 +227,8 @@ def a_clone_with_autocrlf_works(root: Path) -> None:
 
 
 CASES = [
+    only_the_quick_suite_is_built_and_run_without_options,
+    a_result_reaches_a_pipe_before_the_next_test_ends,
     a_run_that_meson_did_not_finish_fails,
     a_program_that_ran_no_case_fails,
     the_environment_cannot_switch_assertions_off,

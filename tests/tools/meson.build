@@ -43,11 +43,12 @@ subdir('kafka')
 test('tools', executable('tools_test', tools_tests, override_options: unoptimised,
   cpp_args: ['-DFENCEPOST_SOURCE_ROOT="' + meson.project_source_root() + '"'],
   link_with: test_main, dependencies: [command_parts, page, golden, catch2]),
-  env: effort, timeout: 400, priority: 1)
+  suite: 'quick', timeout: 400, priority: 1)
 
 test('field walk', executable('field_walk_test', 'field_walk_test.cc', override_options: unoptimised,
   cpp_args: ['-DFENCEPOST_SOURCE_ROOT="' + meson.project_source_root() + '"'],
-  link_with: test_main, dependencies: [command_parts, page, golden, catch2]), timeout: 240)
+  link_with: test_main, dependencies: [command_parts, page, golden, catch2]), timeout: 240,
+  suite: 'quick')
 
 # The address sanitizer counts allocations too.
 if get_option('b_sanitize') == 'none'
@@ -59,6 +60,7 @@ endif
 test('command', executable('command_test', 'wire/command_test.cc',
   override_options: unoptimised,
   cpp_args: ['-DFENCEPOST_COMMAND="' + fencepost.full_path() + '"'],
-  link_with: test_main, dependencies: [catch2], include_directories: root), depends: fencepost)
+  link_with: test_main, dependencies: [catch2], include_directories: root), depends: fencepost,
+  suite: 'quick')
 test('command_line', find_program('command_line.py'), args: [fencepost],
-  env: {'PYTHONDONTWRITEBYTECODE': '1'}, timeout: 240)
+  env: {'PYTHONDONTWRITEBYTECODE': '1'}, timeout: 240, suite: 'quick')
