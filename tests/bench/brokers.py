@@ -78,9 +78,11 @@ class Broker:
 
 
 class FencepostBroker(Broker):
-    def __init__(self, fencepost):
+    """Started and polled like the other brokers, so that their start times can be compared."""
+
+    def __init__(self, fencepost, *options):
         port = free_port()
-        super().__init__([fencepost, "serve", "--quiet", "--port", str(port)], port)
+        super().__init__([fencepost, "serve", "--quiet", "--port", str(port), *options], port)
 
 
 class KafkaBroker(Broker):

@@ -24,7 +24,7 @@ using namespace fencepost;
 using namespace fencepost::client;
 using asio::ip::tcp;
 
-// Instead of the system's, for the whole test program: two host names with two addresses each.
+// Instead of the system's, for the whole test program: two host names with several addresses.
 extern "C" int getaddrinfo(const char* host, const char* service, const addrinfo* hints,
                            addrinfo** found) {
   static const auto system =
@@ -35,7 +35,14 @@ extern "C" int getaddrinfo(const char* host, const char* service, const addrinfo
   const int failure = system(is_silent_first ? "127.0.0.2" : "127.0.0.1", service, hints, found);
   if (failure != 0) return failure;
   // Each is one entry: asio's hints name the kind of socket.
-  return system(is_silent_first ? "127.0.0.1" : "2001:db8::1", service, hints, &(*found)->ai_next);
+  if (!is_silent_first) return system("2001:db8::1", service, hints, &(*found)->ai_next);
+  // Forty in all. Only the first two are tried.
+  addrinfo* last = *found;
+  for (int place = 2; place <= 40; ++place, last = last->ai_next) {
+    const std::string address = "127.0.0." + std::to_string(place == 2 ? 1 : place);
+    if (const int error = system(address.c_str(), service, hints, &last->ai_next)) return error;
+  }
+  return 0;
 }
 
 namespace {
@@ -236,11 +243,9 @@ TEST_CASE("A silent address of a host does not use up the time of the next", "[c
   for (int i = 0; i < 8; ++i)
     waiting.emplace_back(world.io).async_connect(silent, [](const asio::error_code&) {});
   TcpTransport transport;
-  transport.limit_patience(std::chrono::seconds(1));
-  SystemClock clock;
-  const Instant begin = clock.now();
+  // Each address gets a second. If the silent one got all of the time, run() would give up first.
+  transport.limit_patience(std::chrono::seconds(40));
   CHECK(world.run(transport.connect("silent-first.test", port)).ok());
-  CHECK(clock.now() - begin < std::chrono::seconds(1));
 }
 
 TEST_CASE("A host that is down is not called unreachable for its IPv6 address", "[client]") {

@@ -20,30 +20,25 @@ import tempfile
 import threading
 import time
 from collections import Counter
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "interop"))
+from cluster_process import ClusterProcess
 
 NO_OFFSET = -1001  # as librdkafka says it
 READ_EVERY = 10  # rounds: the topics are read from their beginning
 
 
-class Server:
+class Server(ClusterProcess):
     def __init__(self, options, directory):
-        self.process = subprocess.Popen(
-            [options.fencepost, "serve", "--port", "0", "--data-dir", directory, "--fsync",
-             options.fsync, "--brokers", str(options.brokers), "--topic", f"plain:1:{options.brokers}",
-             "--topic", f"first:1:{options.brokers}", "--topic", f"second:1:{options.brokers}",
-             "-c", "log.roll.ms=400", "-c", "group.initial.rebalance.delay.ms=0",
-             "-c", "metadata.log.max.record.bytes.between.snapshots=1"],
-            stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
-        self.started = time.monotonic()
-        lines = [self.process.stdout.readline() for _ in range(options.brokers)]
-        if not lines[-1].startswith("listening on "):
-            raise AssertionError(f"the server did not start: {self.process.communicate()[1]}")
-        self.seconds_to_start = time.monotonic() - self.started
-        self.bootstrap = lines[0].split()[2]
-
-    def end(self, how):
-        self.process.send_signal(how)
-        return self.process.communicate(timeout=30)[1]
+        started = time.monotonic()
+        super().__init__(
+            options.fencepost, "--data-dir", directory, "--fsync", options.fsync,
+            "--brokers", str(options.brokers),
+            *(f"--topic={it}:1:{options.brokers}" for it in ("plain", "first", "second")),
+            "-c", "log.roll.ms=400", "-c", "group.initial.rebalance.delay.ms=0",
+            "-c", "metadata.log.max.record.bytes.between.snapshots=1")
+        self.seconds_to_start = time.monotonic() - started
 
 
 class Facts:
@@ -127,7 +122,7 @@ def load(options, server, round_number, facts, chance):
         while len(facts.ended) < ended + 2 and time.monotonic() < deadline:
             time.sleep(0.01)
         time.sleep(chance.uniform(0, options.load_seconds))
-    notes = server.end(signal.SIGKILL)
+    _, notes = server.end(signal.SIGKILL)
     client.kill()
     client.wait()
     reader.join()
@@ -152,7 +147,7 @@ def run(options, directory):
             visible = check_transactions(options, server, facts)
             check_offsets(options, server, facts, visible)
         finally:
-            notes = server.end(signal.SIGKILL if chance.random() < 0.5 else signal.SIGTERM)
+            _, notes = server.end(signal.SIGKILL if chance.random() < 0.5 else signal.SIGTERM)
         torn += notes.count("torn write")
         print(f"round {round_number}: {len(facts.acknowledged)} of {records} records acknowledged, "
               f"{len(facts.ended)} of {len(facts.ending)} ends answered, "

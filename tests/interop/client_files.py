@@ -25,7 +25,7 @@ USERS = "op:op-s3cret\n  \n  # a comment\nde:grün-s3cret\n"
 
 def serve(fencepost, protocol, *options):
     cluster = ClusterProcess(fencepost, "--listener", f"{protocol}://127.0.0.1:0", *options)
-    return f"127.0.0.1:{cluster.address[1]}"
+    return cluster.bootstrap
 
 
 def start_simulated(fencepost):

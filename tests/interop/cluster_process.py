@@ -1,39 +1,62 @@
 """Starts `fencepost serve` on free ports and speaks just enough of Kafka's protocol to see that it
 answers."""
 import atexit
-import re
+import json
 import signal
 import socket
 import struct
 import subprocess
+import tempfile
 
 API_VERSIONS = 18
 
 
 class ClusterProcess:
-    """`fencepost serve` with these options; ready when the constructor returns."""
+    """`fencepost serve` with these options; ready when the constructor returns.
 
-    def __init__(self, fencepost, *options, port=0):
-        where = [] if "--listener" in options else ["--port", str(port)]
-        self.process = subprocess.Popen([fencepost, "serve", *where, *options],
-                                        stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+    `listeners` is the list that --json prints. `address` (host and port) and `bootstrap` (as text)
+    are those of the first listener, and `control` is the URL of the control API, if there is one.
+    With `as_text` there is only `first_line`, and the caller reads on from `process.stdout`.
+    With `port=None`, the server's settings choose the port.
+    """
+
+    def __init__(self, fencepost, *options, port=0, env=None, stderr=None, as_text=False):
+        where = [] if port is None or "--listener" in options else ["--port", str(port)]
+        command = [fencepost, "serve", *where, *([] if as_text else ["--json"]), *options]
+        # A pipe that nobody reads would block the server once it is full.
+        self._errors = tempfile.TemporaryFile("a+")
+        self.process = subprocess.Popen(command, env=env, stdout=subprocess.PIPE,
+                                        stderr=stderr or self._errors, text=True)
         atexit.register(self.process.kill)  # whatever becomes of the test
-        first = self.process.stdout.readline()
-        self.address = address_of(first)
+        self.first_line = self.process.stdout.readline()
+        assert self.first_line, f"the server did not start: {self.errors()}"
+        if not as_text:
+            ready = json.loads(self.first_line)
+            self.listeners = ready["listeners"]
+            self.control = ready.get("control_url")
+            self.address = self.listeners[0]["host"], self.listeners[0]["port"]
+            self.bootstrap = "%s:%d" % self.address
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        if not self.process.stdout.closed:
+            self.end(signal.SIGKILL)
+
+    def errors(self):
+        """What the server has written to stderr so far."""
+        self._errors.seek(0)
+        return self._errors.read()
 
     def end(self, how=signal.SIGTERM):
         """Sends the signal; returns exit code and what was written to stderr."""
         self.process.send_signal(how)
-        _, errors = self.process.communicate(timeout=10)
-        return self.process.returncode, errors
+        self.process.communicate(timeout=30)
+        return self.process.returncode, self.errors()
 
     def resident_kib(self):
         return resident_kib(self.process.pid)
-
-
-def address_of(line):
-    host, port = re.fullmatch(r"listening on (.*):(\d+) \(broker \d+\)\n", line).groups()
-    return host, int(port)
 
 
 def resident_kib(pid):

@@ -5,7 +5,6 @@ clock the test owns through the control API.
 usage: control.py FENCEPOST
 """
 import json
-import re
 import shutil
 import signal
 import subprocess
@@ -21,9 +20,6 @@ from cluster_process import ClusterProcess, ask_api_versions, connect
 class ControlledCluster(ClusterProcess):
     def __init__(self, fencepost, *options):
         super().__init__(fencepost, "--control", "0", "--topic", "orders", *options)
-        line = self.process.stdout.readline()
-        self.control = re.match(r"control API at (http://\S+),", line).group(1)
-        self.bootstrap = "%s:%d" % self.address
 
     def ask(self, method, path, **body):
         """The status and the JSON of the answer."""

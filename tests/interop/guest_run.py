@@ -17,6 +17,7 @@ import tempfile
 
 import cases
 from administration import GROUP, TOPIC, TRANSACTIONAL_ID, Administration
+from cluster_process import ClusterProcess
 from control import ControlledCluster
 from operator_shell import Shell, wait_for
 from real_broker import ROOT, Processes
@@ -200,30 +201,23 @@ def another_cluster_at_the_address_is_left_alone(host):
     steps = [{"clock.advance": "100ms", "repeat": 50}]
     steps.append({"O.create_topics": "b", "expect": "CANNOT_CONNECT"})
     with contextlib.ExitStack() as stack:
-
-        def start(*arguments):
-            process = subprocess.Popen([fencepost, *arguments], stdout=subprocess.PIPE, text=True)
-            stack.enter_context(process)
-            stack.callback(process.kill)
-            return process
-
         file = stack.enter_context(tempfile.NamedTemporaryFile("w", suffix=".yaml"))
         json.dump({"title": "t", "topics": {"a": {}}, "steps": steps}, file)
         file.flush()
-        ours = start("serve", "--json", "--port=0", "--seed=1")
-        port = json.loads(ours.stdout.readline())["listeners"][0]["bound_port"]
-        run = start("run", file.name, "--bootstrap", f"127.0.0.1:{port}")
+        ours = stack.enter_context(ClusterProcess(fencepost, "--seed=1"))
+        command = [fencepost, "run", file.name, "--bootstrap", ours.bootstrap]
+        run = stack.enter_context(subprocess.Popen(command, stdout=subprocess.PIPE, text=True))
+        stack.callback(run.kill)
         assert any("clock.advance" in line for line in run.stdout)
         run.send_signal(signal.SIGSTOP)
-        ours.kill()
-        ours.wait()
-        assert start("serve", "--json", f"--port={port}", "--seed=2").stdout.readline()
+        ours.end(signal.SIGKILL)
+        stack.enter_context(ClusterProcess(fencepost, "--seed=2", port=ours.address[1]))
         run.send_signal(signal.SIGCONT)
         output = run.stdout.read()
         assert run.wait() == 0, output
         request = {"topics": None, "allowAutoTopicCreation": False}
         request["includeTopicAuthorizedOperations"] = False
-        theirs = Administration(fencepost, f"127.0.0.1:{port}")
+        theirs = Administration(fencepost, ours.bootstrap)
         assert theirs.ask("Metadata", 3, 12, request)["topics"] == []
 
 
@@ -259,11 +253,9 @@ def start_real(stack, version):
 
 
 def start_simulated(stack, fencepost):
-    command = [fencepost, "serve", "--json", *(f"--config={it}" for it in SETTINGS)]
-    command += [f"--listener={it}://127.0.0.1:0" for it in ("PLAINTEXT", "SASL_PLAINTEXT")]
-    process = stack.enter_context(subprocess.Popen(command, stdout=subprocess.PIPE, text=True))
-    stack.callback(process.kill)
-    listeners = json.loads(process.stdout.readline())["listeners"]
+    options = [f"--config={it}" for it in SETTINGS]
+    options += [f"--listener={it}://127.0.0.1:0" for it in ("PLAINTEXT", "SASL_PLAINTEXT")]
+    listeners = stack.enter_context(ClusterProcess(fencepost, *options, port=None)).listeners
     return [f"127.0.0.1:{it['bound_port']}" for it in listeners]
 
 

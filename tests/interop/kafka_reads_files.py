@@ -199,7 +199,7 @@ def run(fencepost, libs, directory):
                               *(word for setting in settings for word in ("-c", setting)), port=port)
 
     cluster = start()
-    bootstrap = "%s:%d" % cluster.address
+    bootstrap = cluster.bootstrap
     folder = directory / "data" / "broker-1"
     try:
         fill(libs, bootstrap)

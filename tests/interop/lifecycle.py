@@ -11,7 +11,7 @@ import sys
 import tempfile
 
 import cases
-from cluster_process import ClusterProcess, address_of, ask_api_versions, connect
+from cluster_process import ClusterProcess, ask_api_versions, connect
 
 
 def refused(fencepost, exit_code, words, *options, command="serve"):
@@ -21,6 +21,12 @@ def refused(fencepost, exit_code, words, *options, command="serve"):
     assert result.returncode == exit_code, result
     assert words in result.stderr, result.stderr
     assert result.stdout == "", result.stdout
+
+
+def printed_addresses(cluster, count):
+    lines = [cluster.first_line, *(cluster.process.stdout.readline() for _ in range(count - 1))]
+    found = [re.fullmatch(r"listening on (.*):(\d+) \(broker \d+\)\n", it) for it in lines]
+    return [(it[1], int(it[2])) for it in found]
 
 
 def ends_by(how):
@@ -59,13 +65,21 @@ def topics_that_cannot_be(fencepost):
 
 
 def a_line_for_each_broker(fencepost):
-    cluster = ClusterProcess(fencepost, "--brokers", "3")
-    others = [address_of(cluster.process.stdout.readline()) for _ in range(2)]
-    addresses = [cluster.address, *others]
+    cluster = ClusterProcess(fencepost, "--brokers", "3", as_text=True)
+    addresses = printed_addresses(cluster, 3)
     assert len(set(addresses)) == 3, addresses
     for address in addresses:
         with connect(address) as client:
             ask_api_versions(client)
+    assert cluster.end()[0] == 0
+
+
+def a_line_names_its_listener(fencepost):
+    cluster = ClusterProcess(fencepost, "--listener", "PLAINTEXT://127.0.0.1:0",
+                             "--listener", "SASL_PLAINTEXT://127.0.0.1:0",
+                             "-c", "sasl.enabled.mechanisms=SCRAM-SHA-256", as_text=True)
+    hosts = [host for host, _ in printed_addresses(cluster, 2)]
+    assert hosts == ["127.0.0.1", "SASL_PLAINTEXT://127.0.0.1"], hosts
     assert cluster.end()[0] == 0
 
 
@@ -84,16 +98,14 @@ def free_pair():
 def following_ports(fencepost):
     port = free_pair()
     cluster = ClusterProcess(fencepost, "--brokers", "2", port=port)
-    second = address_of(cluster.process.stdout.readline())
-    assert [cluster.address[1], second[1]] == [port, port + 1]
+    assert [it["port"] for it in cluster.listeners] == [port, port + 1]
     assert cluster.end()[0] == 0
 
 
 def another_address_outside(fencepost):
     cluster = ClusterProcess(fencepost, "--host", "0.0.0.0", "--advertised-host", "localhost:32768",
-                             "--brokers", "2")
-    assert cluster.address == ("localhost", 32768), cluster.address
-    assert address_of(cluster.process.stdout.readline()) == ("localhost", 32769)
+                             "--brokers", "2", as_text=True)
+    assert printed_addresses(cluster, 2) == [("localhost", 32768), ("localhost", 32769)]
     assert cluster.end()[0] == 0
 
 
@@ -132,7 +144,7 @@ def debug_names_the_reason(fencepost):
 
 
 def control_on_any_port(fencepost):
-    cluster = ClusterProcess(fencepost, "--control", "127.0.0.1:0")
+    cluster = ClusterProcess(fencepost, "--control", "127.0.0.1:0", as_text=True)
     control = cluster.process.stdout.readline()
     assert re.match(r"control API at http://127\.0\.0\.1:[1-9]", control), control
     assert cluster.end()[0] == 0
@@ -141,16 +153,14 @@ def control_on_any_port(fencepost):
 def a_log_on_a_full_disk(fencepost):
     """What it has to say is lost; the cluster is not."""
     with open("/dev/full", "w") as full:
-        process = subprocess.Popen([fencepost, "serve", "--port", "0", "--debug"],
-                                   stdout=subprocess.PIPE, stderr=full, text=True)
-    address = address_of(process.stdout.readline())
+        cluster = ClusterProcess(fencepost, "--debug", stderr=full)
+    address = cluster.address
     with connect(address) as client:
         client.sendall(b"GET / HTTP/1.1\r\n\r\n")
         assert client.recv(1) == b""
     with connect(address) as client:
         ask_api_versions(client)
-    process.terminate()
-    assert process.wait(timeout=10) == 0, process.returncode
+    assert cluster.end()[0] == 0
 
 
 def main():
@@ -159,6 +169,7 @@ def main():
         ("SIGINT ends it with 0 and frees the port", ends_by(signal.SIGINT)),
         ("it ends while a client is in the middle of a frame", ends_while_a_client_waits),
         ("three brokers print three lines and answer on three ports", a_line_for_each_broker),
+        ("a line names its listener, unless that is PLAINTEXT", a_line_names_its_listener),
         ("brokers take ports that follow each other", following_ports),
         ("clients are told the address that a container has outside", another_address_outside),
         ("the control API takes a free port of a host, too", control_on_any_port),

@@ -4,7 +4,6 @@
 usage: page.py FENCEPOST
 """
 import pathlib
-import re
 import shutil
 import struct
 import subprocess
@@ -109,9 +108,9 @@ def a_failure_stands_in_front(fencepost, page, folder):
 
 def a_served_cluster_is_followed(fencepost, page, _):
     cluster = ClusterProcess(fencepost, "--ui")
-    page.open(re.search(r"http://\S+(?=,)", cluster.process.stdout.readline())[0])
+    page.open(cluster.control)
     subprocess.run([fencepost, "run", SCENARIOS / "01-visibility.yaml", "--bootstrap",
-                    "%s:%d" % cluster.address], check=True, capture_output=True, timeout=60)
+                    cluster.bootstrap], check=True, capture_output=True, timeout=60)
     page.wait("document.querySelector('#moment .batch.aborted')")
     last = page.ask("document.getElementById('where').innerText")
     page.press("ArrowLeft")
@@ -121,9 +120,9 @@ def a_served_cluster_is_followed(fencepost, page, _):
 
 def the_live_page_has_what_happened_before_it_opened(fencepost, page, _):
     cluster = ClusterProcess(fencepost, "--ui")
-    address = re.search(r"http://\S+(?=,)", cluster.process.stdout.readline())[0]
+    address = cluster.control
     subprocess.run([fencepost, "run", SCENARIOS / "01-visibility.yaml", "--bootstrap",
-                    "%s:%d" % cluster.address], check=True, capture_output=True, timeout=60)
+                    cluster.bootstrap], check=True, capture_output=True, timeout=60)
     for _ in range(2):
         page.open(address)
         page.wait("document.querySelector('#moment .batch.aborted')")
@@ -214,9 +213,9 @@ def axe_finds_nothing(fencepost, page, folder):
 def a_deleted_topic_does_not_stay(fencepost, page, _):
     """Nothing is new then, and something is gone."""
     cluster = ClusterProcess(fencepost, "--ui")
-    page.open(re.search(r"http://\S+(?=,)", cluster.process.stdout.readline())[0])
+    page.open(cluster.control)
     subprocess.run([fencepost, "run", SCENARIOS / "01-visibility.yaml", "--bootstrap",
-                    "%s:%d" % cluster.address], check=True, capture_output=True, timeout=60)
+                    cluster.bootstrap], check=True, capture_output=True, timeout=60)
     page.wait("document.querySelector('#moment .batch.aborted')")
     topic = page.ask("document.querySelector('#moment .log h3').innerText")[:-len("-0")].encode()
     with connect(cluster.address) as connection:

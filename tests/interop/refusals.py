@@ -13,6 +13,7 @@ import itertools
 import os
 import pathlib
 import re
+import select
 import shutil
 import socket
 import subprocess
@@ -27,7 +28,7 @@ from certificates import Certificates
 from cluster_process import ClusterProcess
 
 TIMEOUT = 2  # seconds, of one request
-PATIENCE = 15  # for a command as a whole, on a machine that does other things too
+DEFAULT_TIMEOUT = 30  # seconds; a command that ignores --timeout waits at least this long
 MISSING_TOPIC_RETRIES = 30  # seconds for which a commit is retried, whatever the request timeout
 SNAPSHOT = "count=0 sum=0 last_offset=-1 leader_epoch=-1"  # of a worker, before any event
 AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
@@ -86,13 +87,10 @@ class World:
 
     def says(self, code, words, command, *options):
         """It ends in time, with that code and one line with these words."""
-        begin = time.monotonic()
         result = subprocess.run([self.fencepost, *command.split(), "--timeout", f"{TIMEOUT}s",
-                                 *options], capture_output=True, text=True, timeout=60,
+                                 *options], capture_output=True, text=True, timeout=DEFAULT_TIMEOUT,
                                 stdin=subprocess.DEVNULL)
-        seconds = time.monotonic() - begin
         check_end(result.args[1:], code, words, result.returncode, result.stdout, result.stderr)
-        assert seconds < PATIENCE, (seconds, result)
 
     def all_say(self, code, words, where, *options, commands=COMMANDS):
         at_once(lambda it: self.says(code, words, it, *COMMANDS[it], "--bootstrap", where,
@@ -139,14 +137,21 @@ def no_time(world):
 
 
 def silence(world):
-    with socket.socket() as listener:
-        listener.bind(("127.0.0.1", 0))
-        listener.listen(64)
-        where = "127.0.0.1:%d" % listener.getsockname()[1]
-        world.all_say(3, f"cannot agree on versions with {where}: .*the request timed out after "
-                         f"{TIMEOUT}000 ms; check that it is a broker", where)
-        world.all_say(3, f"cannot connect to {where}: timed out after {TIMEOUT}000 ms; check the "
-                         "address", where, "-X", "security.protocol=SSL")
+    def gives_up(command, words, *options):
+        with socket.create_server(("127.0.0.1", 0), backlog=64) as listener:
+            where = "127.0.0.1:%d" % listener.getsockname()[1]
+            world.says(3, words.format(where, TIMEOUT * 1000), command, *COMMANDS[command],
+                       "--bootstrap", where, *options)
+            attempts = 0
+            while select.select([listener], [], [], 0)[0]:
+                listener.accept()[0].close()
+                attempts += 1
+            assert attempts == 1, f"{command} connected {attempts} times"
+
+    at_once(lambda it: gives_up(it, "cannot agree on versions with {}: .*the request timed out "
+                                    "after {} ms; check that it is a broker"), COMMANDS)
+    at_once(lambda it: gives_up(it, "cannot connect to {}: timed out after {} ms; check the address",
+                                "-X", "security.protocol=SSL"), COMMANDS)
 
 
 def secure_cluster(world, *options, protocol="SASL_SSL"):
@@ -155,9 +160,7 @@ def secure_cluster(world, *options, protocol="SASL_SSL"):
         world.fencepost, "--listener", "PLAINTEXT://127.0.0.1:0", "--listener",
         f"{protocol}://127.0.0.1:0", "--users", world.users, "--certificate",
         world.certificates["broker.pem"], "--key", world.certificates["broker.key"], *options)
-    line = cluster.process.stdout.readline()
-    port = re.fullmatch(rf"listening on {protocol}://127\.0\.0\.1:(\d+) .*\n", line).group(1)
-    return cluster, f"127.0.0.1:{port}"
+    return cluster, "{host}:{port}".format(**cluster.listeners[1])
 
 
 def settings(world, **changed):
@@ -170,7 +173,7 @@ def settings(world, **changed):
 
 def wrong_protocol(world):
     cluster, secure = secure_cluster(world)
-    plain = "%s:%d" % cluster.address
+    plain = cluster.bootstrap
     world.all_say(3, f"cannot agree on versions with {secure}: .*check security.protocol", secure)
     world.all_say(3, f"cannot connect to {plain}: establishing TLS: .*check security.protocol",
                   plain, "-X", "security.protocol=SSL")
@@ -201,7 +204,7 @@ def missing_acl(world):
 
 def missing_topic(world):
     cluster = ClusterProcess(world.fencepost, "--topic", "one")
-    where = "%s:%d" % cluster.address
+    where = cluster.bootstrap
     world.all_say(1, r"Metadata of none is answered with UNKNOWN_TOPIC_OR_PARTITION \(there is no "
                      "such topic or partition", where,
                   commands=[it for it in COMMANDS if it not in NEED_NO_TOPIC])
@@ -267,7 +270,7 @@ class Guarded:
 
     def ends(self, worker, words, may_leave=True, delay=0):
         """By itself, and leaves the group where it still may."""
-        stdout, stderr = worker.communicate(timeout=delay + 2 * PATIENCE)
+        stdout, stderr = worker.communicate(timeout=delay + DEFAULT_TIMEOUT)
         check_end(worker.args[1:], 1, words, worker.returncode, stdout, stderr)
         if not may_leave:
             return
@@ -372,7 +375,7 @@ def on_ours(case):
             world, "-c", f"authorizer.class.name={AUTHORIZER}", "-c", "super.users=User:ANONYMOUS",
             "-c", "connections.max.reauth.ms=10000", "-c", "group.initial.rebalance.delay.ms=0",
             protocol="SASL_PLAINTEXT")
-        case(Guarded(world, "%s:%d" % cluster.address, users))
+        case(Guarded(world, cluster.bootstrap, users))
         assert cluster.end()[0] == 0
     return run
 

@@ -6,6 +6,7 @@ usage: security.py FENCEPOST
 import os
 import pathlib
 import re
+import select
 import shutil
 import socket
 import ssl
@@ -35,11 +36,7 @@ class SecureCluster(ClusterProcess):
                          world.certificates["broker.pem"], "--key",
                          world.certificates["broker.key"], "-c",
                          "group.initial.rebalance.delay.ms=0", *options)
-        self.addresses = {"PLAINTEXT": f"127.0.0.1:{self.address[1]}"}
-        for name in self.PROTOCOLS[1:]:
-            line = self.process.stdout.readline()
-            port = re.fullmatch(rf"listening on {name}://127\.0\.0\.1:(\d+) \(broker 1\)\n", line)
-            self.addresses[name] = f"127.0.0.1:{port.group(1)}"
+        self.addresses = {it["name"]: "{host}:{port}".format(**it) for it in self.listeners}
 
     def port(self, protocol):
         return int(self.addresses[protocol].rsplit(":", 1)[1])
@@ -231,17 +228,25 @@ def java_acls(java):
     return case
 
 
-def silent_and_slow_clients(world):
-    cluster = SecureCluster(world, "-c", "connections.max.idle.ms=1500", "--debug")
+def connect_silently(cluster):
     # One that begins TLS and says no more, one that says nothing, one that is no TLS at all.
     silent = [connect(("127.0.0.1", cluster.port("SSL"))) for _ in range(3)]
     silent[0].sendall(b"\x16\x03\x01\x02\x00")
     silent[2].sendall(b"GET / HTTP/1.1\r\n\r\n")
-    begun = time.monotonic()
-    with connect(("127.0.0.1", cluster.port("PLAINTEXT"))) as other:
+    return silent
+
+
+def silent_and_slow_clients(world):
+    cluster = SecureCluster(world, "--debug")
+    silent = connect_silently(cluster)
+    with connect(("127.0.0.1", cluster.port("PLAINTEXT")), TIMEOUT) as other:
         ask_api_versions(other)
-    assert time.monotonic() - begun < 1, "a silent client holds up others"
-    for client in silent:
+    closed, _, _ = select.select(silent[:2], [], [], 0)
+    assert not closed, "the other client was served only after a silent one was disconnected"
+    cluster.end_well()
+
+    cluster = SecureCluster(world, "-c", "connections.max.idle.ms=1500", "--debug")
+    for client in connect_silently(cluster):
         client.settimeout(10)
         while client.recv(1000) != b"":
             pass

@@ -5,7 +5,6 @@ versions of every release, and the health check. All servers listen on loopback.
 usage: serve_settings.py FENCEPOST
 """
 import collections
-import contextlib
 import gzip
 import json
 import re
@@ -18,30 +17,20 @@ import tempfile
 import cases
 from administration import TOPIC, Administration
 from certificates import Certificates
-from cluster_process import ask_api_versions, connect
+from cluster_process import ClusterProcess, ask_api_versions, connect
 from real_broker import ROOT
 
 FENCEPOST = sys.argv[-1]
 LOGIN = 'org.apache.kafka.common.security.plain.PlainLoginModule required user_app="secret";'
 
 
-@contextlib.contextmanager
 def serve(variables, *options, port=0):
-    """The process, with its `listeners` and the `address` of the first."""
-    where = [] if port is None else [f"--port={port}"]
-    command = [FENCEPOST, "serve", "--from-env", "--json", "--host=127.0.0.2", *where, *options]
-    with tempfile.TemporaryFile("w+") as errors, subprocess.Popen(
-            command, env=variables, stdout=subprocess.PIPE, stderr=errors, text=True) as process:
-        try:
-            line = process.stdout.readline()
-            errors.seek(0)
-            process.warnings = errors.read()
-            assert line, process.warnings
-            process.listeners = json.loads(line)["listeners"]
-            process.address = "127.0.0.2", process.listeners[0]["bound_port"]
-            yield process
-        finally:
-            process.kill()
+    """A cluster whose `address` is the bound one, whatever it advertises."""
+    server = ClusterProcess(FENCEPOST, "--from-env", "--host=127.0.0.2", *options, port=port,
+                            env=variables)
+    server.address = "127.0.0.2", server.listeners[0]["bound_port"]
+    server.warnings = server.errors()  # only those of the start
+    return server
 
 
 def refusal(variables, *options):
@@ -228,7 +217,7 @@ def the_health_check_needs_no_credentials():
         variables = {"FENCEPOST_ADDRESS_FILE": folder + "/addresses"}
         with serve(variables) as server:
             assert is_healthy(variables)
-            server.send_signal(signal.SIGSTOP)
+            server.process.send_signal(signal.SIGSTOP)
             assert not is_healthy(variables)
 
 

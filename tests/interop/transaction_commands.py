@@ -22,9 +22,7 @@ COMMIT = {"P.end_txn": "commit"}
 class Cluster(Shell, ControlledCluster):
     def __init__(self, fencepost, *options):
         ClusterProcess.__init__(self, fencepost, "--control", "0", *options)
-        Shell.__init__(self, fencepost, f"{self.address[0]}:{self.address[1]}")
-        line = next(it for it in self.process.stdout if it.startswith("control API"))
-        self.control = re.search(r"http://[^\s,]+", line).group()
+        Shell.__init__(self, fencepost, self.bootstrap)
 
     def prepare(self, steps, lost_markers=0):
         """Plays the steps and returns the prefix of their names."""

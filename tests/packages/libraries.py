@@ -33,7 +33,7 @@ def service_sums(prefix):
     fencepost = prefix / "bin/fencepost"
     config = ["--config=log.cleanup.policy=compact", "--config=group.initial.rebalance.delay.ms=0"]
     cluster = ClusterProcess(fencepost, "--topic=in", "--topic=state", *config)
-    address = "{}:{}".format(*cluster.address)
+    address = cluster.bootstrap
     run("kcat", "-P", "-b", address, "-t", "in", "-K:", input="a:1200\nb:5\na:34\n")
     settings = [f"bootstrap.servers={address}", "group.id=sums"]
     recover = [fencepost, "recover", "state-0", "--bootstrap", address]
@@ -64,7 +64,7 @@ def client_examples_run(prefix):
     for folder in folders:
         config = ["--topic=orders", "--topic=copy", "--config=group.initial.rebalance.delay.ms=0"]
         cluster = ClusterProcess(prefix / "bin/fencepost", *config)
-        address = "{}:{}".format(*cluster.address)
+        address = cluster.bootstrap
         servers = f"bootstrap.servers={address}"
         run(f"{folder}/ten_records", servers, "transactional.id=ten", timeout=60)
         relay = subprocess.Popen([f"{folder}/relay", "orders", "copy", servers, "group.id=relay"])

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by the tests in tests/long, whose first argument is the path of fencepost. Sets $fencepost
+# Sourced by the shell tests, whose first argument is the path of fencepost. Sets $fencepost
 # and $work (a temporary folder), changes to the repository root, and stops all servers on exit.
 
 if [ ! -f "${1:-}" ] || [ ! -x "$1" ]; then
@@ -82,5 +82,19 @@ start_three_kafkas() {
   done
 }
 
-# start_fencepost PORT [ARGUMENT...]: the arguments are those of `fencepost serve`.
-start_fencepost() { start_server "$1" "$fencepost" serve --quiet --port "$@"; }
+# start_fencepost PORT [ARGUMENT...]: the arguments are those of `fencepost serve`. Port 0 takes a free
+# one. Sets $bootstrap to the address of the first broker.
+start_fencepost() {
+  local output deadline=$((SECONDS + 180))
+  output=$(mktemp -p "$work")
+  "$fencepost" serve --port "$@" > "$output" &
+  servers+=($!)
+  # shellcheck disable=SC2034 # The caller reads it.
+  until read -r _ _ bootstrap _ < "$output"; do
+    if ! kill -0 "${servers[-1]}" 2> /dev/null || [ $SECONDS -ge $deadline ]; then
+      echo "the server did not start: fencepost serve --port $*" >&2
+      exit 1
+    fi
+    sleep 0.02
+  done
+}
