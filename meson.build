@@ -42,6 +42,10 @@ hardly_optimised = one_unit + (is_release ? ['optimization=1'] : [])
 # Lets GCC inline the functions of a position-independent library. It is not for fencing/ and client/,
 # whose functions tests/long/mutants replaces at link time.
 inlined = is_clang ? [] : ['-fno-semantic-interposition']
+# For large units of cold code. Without its slowest passes, -O1 compiles about as fast as -O0.
+cold = is_clang or not is_release ? inlined : inlined + ['-fno-inline-functions-called-once',
+  '-fno-tree-pta', '-fno-tree-fre', '-fno-tree-dominator-opts', '-fno-tree-loop-optimize',
+  '-fno-ipa-modref', '-fno-dse', '-fno-forward-propagate']
 
 # tests/fuzz/run looks for what reaches new code here.
 fuzzed = is_clang and get_option('b_sanitize') != 'none' ? ['-fsanitize=fuzzer-no-link'] : []
@@ -81,8 +85,13 @@ version_source = vcs_tag(input: 'tools/commands/version.cc.in', output: 'version
   command: ['git', '-C', meson.project_source_root(), '--git-dir=.git', 'describe', '--always',
     '--dirty', '--exclude=*'], fallback: 'unknown')
 tools_dependencies += declare_dependency(link_with: static_library('version', version_source))
+# The linker keeps the first copy of a template instance, so the optimized libraries come first.
+optimized_objects = []
+foreach optimized : [protocol_lib, client_lib, fencing_lib, minibroker_lib, minibroker_server_lib]
+  optimized_objects += optimized.extract_all_objects(recursive: false)
+endforeach
 fencepost = executable('fencepost', tools_sources, dependencies: tools_dependencies,
-  override_options: hardly_optimised, install: true)
+  objects: optimized_objects, cpp_args: cold, override_options: hardly_optimised, install: true)
 subdir('tools/packaging')
 if get_option('tests')
   subdir('tests')

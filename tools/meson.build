@@ -29,7 +29,7 @@ scenario_dependencies = [minibroker_server, client, fencing, real_cluster_depend
 verbs_lib = static_library('verbs', 'scenario/verbs/actor_verb_table.cc', 'scenario/verbs/verbs.cc',
   'scenario/verbs/operator_verb_table.cc', 'scenario/verbs/processor_verb_table.cc',
   'scenario/verbs/world_verb_table.cc', dependencies: scenario_dependencies)
-scenario_lib = static_library('scenario', scenario_sources, link_with: verbs_lib, cpp_args: inlined,
+scenario_lib = static_library('scenario', scenario_sources, link_with: verbs_lib, cpp_args: cold,
   dependencies: scenario_dependencies, override_options: hardly_optimised)
 scenario = declare_dependency(link_with: scenario_lib, dependencies: scenario_dependencies)
 
@@ -69,7 +69,7 @@ command_parts_dependencies = [scenario, fencing_example, httplib, dependency('CL
   dependency('libzip')]
 command_parts = declare_dependency(dependencies: command_parts_dependencies,
   link_with: static_library('command_parts', command_parts_sources,
-    cpp_args: get_option('b_sanitize') == 'none' ? [] : '-DFENCEPOST_SANITIZED',
+    cpp_args: cold + (get_option('b_sanitize') == 'none' ? [] : ['-DFENCEPOST_SANITIZED']),
     dependencies: command_parts_dependencies, override_options: hardly_optimised))
 
 tools_sources = []
@@ -98,6 +98,7 @@ tools_sources += files(
   'scenario/labs/scenario_files.cc',
   'serve/security_options.cc',
   'commands/serve.cc',
+  'cli/cluster_flags.cc',
   'cli/topics.cc',
   'commands/torture.cc',
   'torture/topics.cc',

@@ -2,7 +2,6 @@
 // coroutine run to its end in this thread.
 #pragma once
 
-#include <CLI/CLI.hpp>
 #include <asio/co_spawn.hpp>
 #include <asio/detached.hpp>
 #include <asio/io_context.hpp>
@@ -17,6 +16,10 @@
 #include "client/producer/transactional_producer.h"
 #include "client/routing/cluster_client.h"
 #include "client/settings/configuration.h"
+
+namespace CLI {
+class App;
+}
 
 namespace fencepost::tools {
 

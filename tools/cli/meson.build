@@ -1,5 +1,5 @@
-# What the commands share. cluster_command.cc and topics.cc are compiled with other sources that
-# include CLI11, which is slow to parse.
+# What the commands share. cluster_command.cc, cluster_flags.cc and topics.cc need the client or
+# CLI11, so tools/meson.build compiles them with other sources that include those.
 cli_dependencies = [protocol, dependency('fmt'), dependency('nlohmann_json')]
 cli = declare_dependency(dependencies: cli_dependencies,
   link_with: static_library('cli', 'prometheus_text.cc', 'read_input.cc', 'scalars.cc', 'table.cc',
