@@ -35,7 +35,8 @@ extern "C" int getaddrinfo(const char* host, const char* service, const addrinfo
   const int failure = system(is_silent_first ? "127.0.0.2" : "127.0.0.1", service, hints, found);
   if (failure != 0) return failure;
   // Each is one entry: asio's hints name the kind of socket.
-  if (!is_silent_first) return system("2001:db8::1", service, hints, &(*found)->ai_next);
+  // Linux calls a multicast address unreachable for TCP, without sending a packet.
+  if (!is_silent_first) return system("ff01::1", service, hints, &(*found)->ai_next);
   // Forty in all. Only the first two are tried.
   addrinfo* last = *found;
   for (int place = 2; place <= 40; ++place, last = last->ai_next) {

@@ -124,7 +124,7 @@ def closed_port(world):
 
 
 def unknown_host(world):
-    where = "no-such-host.invalid:9092"
+    where = "no-such-host..invalid:9092"  # with an empty label, the lookup fails without a query
     world.all_say(3, f"cannot connect to {where}: looking up the host name: .*check the spelling",
                   where)
 
