@@ -80,7 +80,8 @@ alias_target('installable', installable)
 # The program of the tarball and the wheel: the same objects, linked to look for their libraries
 # beside them. Unlike DT_RUNPATH, DT_RPATH also applies to the dependencies of those libraries.
 executable('fencepost-portable', 'portable_openssl.cc',
-  objects: fencepost.extract_all_objects(recursive: false), dependencies: tools_dependencies,
+  objects: [optimized_objects, fencepost.extract_all_objects(recursive: false)],
+  dependencies: tools_dependencies,
   link_args: ['-Wl,--disable-new-dtags',
     '-Wl,--wrap=OSSL_PROVIDER_load', '-Wl,--wrap=SSL_CTX_set_default_verify_paths'],
   build_rpath: '$ORIGIN/../libexec/fencepost', build_by_default: false)
