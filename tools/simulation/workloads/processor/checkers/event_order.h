@@ -1,4 +1,4 @@
-// The one right order of records and timers in event time, by the rules in fencing/REFERENCE.md. It
+// The one right order of records and timers in event time, by the rules in fencing/TIME.md. It
 // shares no code with the Processor's time, which it helps to judge. A plain value.
 #pragma once
 
