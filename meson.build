@@ -87,7 +87,8 @@ version_source = vcs_tag(input: 'tools/commands/version.cc.in', output: 'version
 tools_dependencies += declare_dependency(link_with: static_library('version', version_source))
 # The linker keeps the first copy of a template instance, so the optimized libraries come first.
 optimized_objects = []
-foreach optimized : [protocol_lib, client_lib, fencing_lib, minibroker_lib, minibroker_server_lib]
+foreach optimized : [protocol_lib, client_lib, fencing_lib, minibroker_lib, minibroker_server_lib,
+    simulation_lib, message_tables]
   optimized_objects += optimized.extract_all_objects(recursive: false)
 endforeach
 fencepost = executable('fencepost', tools_sources, dependencies: tools_dependencies,
