@@ -177,6 +177,11 @@ def a_late_ci_run_names_what_it_leaves_out_and_still_fails_on_lint(root: Path) -
     assert "a finding" in output, output
     assert output.endswith("run tools/test --sanitized\n9 passed, 1 failed, 0 skipped\n"), output
     assert "did not fit" not in run(root / "tools/test", "--all", env=late, code=1)
+    # The build is cached, and the time passes while the script waits for the linters.
+    for minutes, fits in [(20, True), (28, False)]:
+        slow = {"BASH_FUNC_wait%%": f'() {{ SECONDS={minutes * 60}; builtin wait "$@"; }}'}
+        output = run(root / ".ci/run", env=slow, code=1)
+        assert ("did not fit" not in output) == fits, output
     assert run(root / "tools/test", "--sanitized").endswith("\n3 passed, 0 failed, 0 skipped\n")
 
 
