@@ -35,7 +35,7 @@ Node fetched_record(const protocol::RecordBatchView& batch, const protocol::Reco
   add("sequence", number_node(header.last_sequence()));
   add("transactional", text_node(header.is_transactional() ? "true" : "false"));
   const auto read = protocol::read_marker(batch);
-  const std::optional<protocol::EndTransactionMarker> marker = read.ok() ? *read : std::nullopt;
+  const protocol::EndTransactionMarker* marker = read.ok() && *read ? &**read : nullptr;
   if (marker) node.text = to_string(marker->type);
   add("marker", marker ? text_node(node.text) : Node{});
   add("coordinatorEpoch", marker ? number_node(marker->coordinator_epoch) : Node{});
