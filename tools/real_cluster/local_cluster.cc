@@ -77,7 +77,8 @@ void LocalCluster::fail(const std::string& cause) {
 
 const std::string& LocalCluster::failure() {
   for (auto& [id, node] : nodes_) {
-    const std::optional<int> code = node.process ? node.process->exit_code() : std::nullopt;
+    if (!node.process) continue;
+    const std::optional<int> code = node.process->exit_code();
     if (!code || !failure_.empty()) continue;
     std::string cause = failure_in(node.layout.folder / "output.log");
     if (cause.empty() && *code == 1) cause = launcher_.settings_error(node.layout.folder);
