@@ -118,18 +118,37 @@ class Checker {
                                    sent.topic, told == Ending::committed ? "not " : ""));
   }
 
+  // A retry can write a record to the same offset of a deleted topic and of its successor. If the
+  // first copy was still open, a read after the recreation is judged by the second.
+  [[nodiscard]] const PartitionLog* source_of(const Read& read) const {
+    const bool is_recreated = std::ranges::any_of(plan_.script.faults, [&](const Fault& it) {
+      return it.kind == FaultKind::delete_topic && it.topic == read.partition.topic &&
+             plan_.script.cluster.start + it.start + it.duration <= read.time;
+    });
+    const PartitionLog* first = nullptr;
+    for (const PartitionLog& log : logs_.at(read.partition)) {
+      const Entry* entry = entry_at(log, read.offset, read.id);
+      if (entry == nullptr) continue;
+      if (entry->fate != Fate::open || !is_recreated || sees_all(read)) return &log;
+      if (first == nullptr) first = &log;
+    }
+    return first;
+  }
+
+  static bool sees_all(const Read& read) {
+    return read.reader->has("isolation.level", "read_uncommitted");
+  }
+
   void check_read(const Read& read) {
     const Program& reader = *read.reader;
     first_read_.try_emplace({reader.group, read.id}, read.time);
     const std::deque<PartitionLog>& logs = logs_.at(read.partition);
-    const auto log = std::ranges::find_if(
-        logs, [&](const auto& it) { return entry_at(it, read.offset, read.id); });
-    if (log == logs.end())
+    const PartitionLog* log = source_of(read);
+    if (log == nullptr)
       return history_.violate("phantom read",
                               fmt::format("{} read record {}", reader.name, read.id));
     const Entry& entry = *entry_at(*log, read.offset, read.id);
-    const bool sees_all = reader.has("isolation.level", "read_uncommitted");
-    if (entry.fate != Fate::committed && !sees_all)
+    if (entry.fate != Fate::committed && !sees_all(read))
       violate("aborted read", *log, entry, "was read by " + reader.name);
     // After a lost tail, a position that came without a leader epoch cannot be validated.
     if (read.from.offset < 0 || plan_.script.has(FaultKind::lose_tail, read.partition.topic))
@@ -144,7 +163,7 @@ class Checker {
               fmt::format("came to {} at position {}", reader.name, read.from.offset));
     for (const Entry& it :
          entries_between(*log, std::max(read.from.offset, log->deleted_below), read.offset))
-      if (sees_all || it.fate == Fate::committed)
+      if (sees_all(read) || it.fate == Fate::committed)
         return violate("skip between polls", *log, it, "was skipped by " + reader.name);
   }
 
