@@ -23,6 +23,10 @@ asio::awaitable<void> Assignment::look_up_end(Pointer partition) {
     if (leader.ok()) listed = co_await lister_.list(id, *leader, timestamp);
     if (moves != partition->moves) co_return;
     if (listed.ok() && listed->error_code == ErrorCode::none) {
+      // Each replica has its own log start, so a new leader may have what the old one refused.
+      if (const std::optional<std::int64_t> refused = partition->out_of_range;
+          refused && leader->epoch > partition->stream.leader().epoch)
+        co_return move(*partition, Start::known, *refused, partition->stream.leader_epoch());
       if (partition->is_sought || partition->topic_id.is_zero())
         partition->topic_id = leader->topic_id;
       co_return take_end(partition, listed->offset);

@@ -152,8 +152,12 @@ void PartitionStream::resume() {
   if (state_->phase == StreamState::Phase::suspended) seek(position(), leader_epoch());
 }
 
+const Leader& PartitionStream::leader() const {
+  return state_->cursor.leader();
+}
+
 const Uuid& PartitionStream::topic_id() const {
-  return state_->cursor.leader().topic_id;
+  return leader().topic_id;
 }
 
 Task<Fetched> PartitionStream::poll(Instant deadline) {

@@ -123,6 +123,8 @@ class PartitionStream {
   [[nodiscard]] bool is_at_end() const;
   // "host:port" of the broker that is read; empty while there is none.
   [[nodiscard]] std::string broker() const;
+  // The leader that the stream located last, also after an error or suspend().
+  [[nodiscard]] const Leader& leader() const;
   [[nodiscard]] const TopicPartition& partition() const;
 
  private:

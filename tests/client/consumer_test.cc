@@ -269,6 +269,25 @@ TEST_CASE("A missing or wrong offset follows auto.offset.reset", "[consumer]") {
   CHECK(read_values(lenient, 1) == Lines{"a"});
 }
 
+TEST_CASE("A position that only the previous leader refused is not reset", "[consumer]") {
+  ServedWorld world;
+  world.write(in_0, {"a", "b"});
+  const std::string reset = GENERATE("earliest", "latest");
+  world.refuse(ApiKey::fetch, ErrorCode::offset_out_of_range);
+  const auto lookups = world.refuse(ApiKey::list_offsets, ErrorCode::leader_not_available, 100'000);
+  const auto hits = [&] { return world.control.fault_hits(lookups).value(); };
+  Consumer consumer(world.options({"group.id=g", "auto.offset.reset=" + reset}));
+  require_ok(consumer.commit({{in_0, 1}}));
+  require_ok(consumer.assign({in_0}));
+  Batch batch;
+  repeat_until([&] { return consumer.poll(batch, moment).ok() && hits() > 0; });
+  REQUIRE(world.control.stop(1).ok());
+  REQUIRE(world.control.restart(1).ok());
+  world.write(in_0, {"c"});
+  REQUIRE(world.control.remove_fault(lookups).ok());
+  CHECK(read_values(consumer, 2) == Lines{"b", "c"});
+}
+
 TEST_CASE("A failed OffsetFetch is retried or reported, and never resets", "[consumer]") {
   ServedWorld world;
   world.write(in_0, {"a", "b"});
