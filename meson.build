@@ -28,6 +28,9 @@ add_project_arguments(
 if not is_clang
   add_project_arguments('--param=ggc-min-heapsize=600000', language: 'cpp')  # KiB
 endif
+# Unity files name their sources by absolute paths. This keeps those out of the text of a failed
+# CHECK, so that ccache can serve several checkouts.
+add_project_arguments('-fmacro-prefix-map=' + meson.global_build_root() + '/../=', language: 'cpp')
 # It links in half the time of the default one, and there are many test programs.
 if meson.get_compiler('cpp').has_link_argument('-fuse-ld=gold')
   add_project_link_arguments('-fuse-ld=gold', language: 'cpp')
