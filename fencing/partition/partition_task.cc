@@ -318,6 +318,8 @@ asio::awaitable<PartitionTask::Next> PartitionTask::reread(bool is_ahead) {
   if (fetched->error_code != protocol::ErrorCode::offset_out_of_range)
     co_return after_fetch_error(fetched->error_code);
   if (is_topic_recreated()) co_return Next::take_over;
+  const bool is_owner = co_await is_still_owner();
+  if (!is_owner) co_return Next::take_over;
   co_return after_reset(co_await reset_waiting_records(context_, folder_, wanted.begin));
 }
 
@@ -376,7 +378,16 @@ asio::awaitable<PartitionTask::Next> PartitionTask::handle_missing_records(
     if (truncation || !steps_.has_work()) co_return Next::take_over;
     co_return co_await flush(false);
   }
+  const bool is_owner = co_await is_still_owner();
+  if (!is_owner) co_return Next::take_over;
   co_return after_reset(co_await reset_input(context_, folder_, *store_, truncation));
+}
+
+// The records that a stale owner misses are not lost if its successor has folded them.
+asio::awaitable<bool> PartitionTask::is_still_owner() {
+  if (is_lost_ || !services_->is_confirmed()) co_return false;
+  const Result<void> confirmed = co_await store_->confirm_ownership();
+  co_return confirmed.ok();
 }
 
 PartitionTask::Next PartitionTask::after_reset(const Result<void>& reset) {

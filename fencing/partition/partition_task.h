@@ -69,6 +69,7 @@ class PartitionTask {
   Next after_bad_step();
   asio::awaitable<Next> stay_paused();
   asio::awaitable<Next> handle_missing_records(std::optional<client::Truncation> truncation);
+  asio::awaitable<bool> is_still_owner();
   Next after_reset(const Result<void>& reset);
   asio::awaitable<void> sleep(Duration duration);
   // The pause grows, except during a rebalance: the partition should resume soon after that.

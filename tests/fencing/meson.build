@@ -48,6 +48,8 @@ test('simulation of a takeover after a dropped marker', fencepost, timeout: 120,
   args: ['torture', '--simulated', '--runs', '3', '--seed', '7711410'])
 test('simulation of an old instance that restarts beside a frozen new one', fencepost, timeout: 120,
   args: ['torture', '--simulated', '--runs', '1', '--seed', '7711627'])
+test('simulation of a frozen owner whose offset is out of range', fencepost, timeout: 120,
+  args: ['torture', '--simulated', '--runs', '1', '--seed', '7713317'])
 test('simulation of a kill in a slow flush', fencepost, timeout: 120,
   args: ['torture', '--simulated', '--runs', '1', '--seed', '6160'])
 

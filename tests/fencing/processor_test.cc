@@ -83,6 +83,36 @@ TEST_CASE("An offset out of range needs a policy", "[processor]") {
   CHECK(world.offset() == 3);
 }
 
+TEST_CASE("A stale owner reports no loss for input that its successor has folded", "[processor]") {
+  ProcessorWorld world;
+  world.options.settings.emplace_back("session.timeout.ms=6000");
+  world.options.safety.on_data_loss = GENERATE(OffsetReset::refuse, OffsetReset::earliest);
+  world.produce({"a=1"});
+  world.start();
+  world.host->pause();
+  world.wait(10);
+  {
+    simulation::HostedProcessor successor(*world.world, world.resolved());
+    world.produce({"a=2", "a=3"});
+    world.wait();
+    successor.stop();
+    world.wait();
+  }
+  REQUIRE(
+      world.run(world.client.call_any(protocol::DeleteRecordsRequest{{{"in", {{0, 3}}}}})).ok());
+  // Its Fetch gets a response before it learns that it has left the group.
+  world.brokers().faults().add({.action = minibroker::sim::FaultAction::delay,
+                                .api_key = protocol::ApiKey::heartbeat,
+                                .delay = std::chrono::seconds(2)});
+  world.host->resume();
+  world.wait(5);
+  world.produce({"a=4"});
+  world.wait(5);
+  CHECK(world.stop().empty());
+  CHECK(world.written() == Texts{"a=1", "a=123", "a=1234"});
+  CHECK_FALSE(mentions(world.warnings, "out of range"));
+}
+
 TEST_CASE("A recreated input topic is refused, or folded from its first record", "[processor]") {
   ProcessorWorld world;
   world.produce_and_process({"a=1", "a=2"});
