@@ -220,7 +220,7 @@ asio::awaitable<void> LagSurvey::find_aborted_runs() {
     const ShareGroupSettings share = *lag.share;
     for (PartitionLag& it : lag.partitions) {
       const bool may_have_run =
-          it.read_failure ||
+          it.read_failure || (it.lag > 0 && it.completed_offsets >= share.record_locks_max) ||
           (it.counts.aborted > 0 &&
            (it.counts.is_estimate || it.counts.aborted + it.counts.removed + it.completed_offsets >=
                                          share.record_locks_max));

@@ -28,7 +28,10 @@ struct ShareGroupSettings {
 struct AbortedRun {
   std::int64_t first_offset = 0;
   std::int64_t end_offset = 0;  // the first offset after it
-  bool may_go_on = false;       // reading stopped at `end_offset`
+  bool may_go_on = false;       // reading stopped at `window_end`
+  // The first offset from `end_offset` on that the group has yet to receive. The offsets in between
+  // are aborted or already acknowledged, and stay in the window of record locks too.
+  std::int64_t window_end = end_offset;
 };
 
 struct GroupLagOptions {

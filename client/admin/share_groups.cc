@@ -102,16 +102,15 @@ Task<std::optional<AbortedRun>> find_aborted_run(ClusterClient& cluster, const P
   // The position can be too high while producers write, so the search begins at the start offset.
   const std::int64_t start = std::max(lag->committed_offset.value_or(0), bounds.log_start_offset);
   AbortedRun run{start, start};
-  const auto fills_window = [&] {
-    return run.end_offset - run.first_offset >= record_locks_max && run.end_offset >= position;
-  };
-  while (run.end_offset < bounds.last_stable_offset &&
+  const auto is_full = [&] { return run.window_end - run.first_offset >= record_locks_max; };
+  const auto fills_window = [&] { return is_full() && run.window_end >= position; };
+  while (run.window_end < bounds.last_stable_offset &&
          bounds.last_stable_offset - run.first_offset >= record_locks_max) {
     Result<FetchedBatches> fetched = read_limit_reached();
     const auto bytes =
         static_cast<std::int32_t>(std::min<std::int64_t>(budget->bytes_left, 1 << 20));
     if (bytes > 0 && cluster.clock().now() < deadline)
-      fetched = co_await fetch_stable_batches(cluster, lag->partition, run.end_offset, bytes);
+      fetched = co_await fetch_stable_batches(cluster, lag->partition, run.window_end, bytes);
     if (fetched.ok() && fetched->batches.empty())
       fetched = Error{ErrorKind::stalled, "the broker returned no records"};
     if (!fetched && !fills_window() && run.first_offset <= position) co_return fetched.error();
@@ -119,13 +118,20 @@ Task<std::optional<AbortedRun>> find_aborted_run(ClusterClient& cluster, const P
     budget->bytes_left -= fetched->size_bytes;
     const std::vector<LagKind> kinds = lag_kinds_of(*fetched);
     for (std::size_t i = 0; i < kinds.size(); ++i) {
+      const std::int64_t next = fetched->batches[i].header().last_offset() + 1;
       const bool is_aborted = kinds[i] == &LagCounts::aborted;
-      if (!is_aborted && fills_window()) co_return std::optional(run);
-      run.end_offset = fetched->batches[i].header().last_offset() + 1;
-      if (!is_aborted) run.first_offset = run.end_offset;
+      // Nothing can have been delivered beyond a full window.
+      const bool is_acknowledged = next <= position && !is_full();
+      if (is_aborted || (is_acknowledged && run.end_offset > run.first_offset)) {
+        if (is_aborted && run.end_offset == run.window_end) run.end_offset = next;
+        run.window_end = next;
+        continue;
+      }
+      if (fills_window()) co_return std::optional(run);
+      run = {next, next};
     }
   }
-  run.may_go_on = run.end_offset < bounds.last_stable_offset;
+  run.may_go_on = run.window_end < bounds.last_stable_offset;
   std::optional<AbortedRun> found;
   if (fills_window()) found = run;
   co_return found;

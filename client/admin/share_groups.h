@@ -20,6 +20,7 @@ asio::awaitable<void> add_share_offsets(ClusterClient& cluster, const OffsetsQue
 
 // Looks for the first run of aborted records that fills the group's window of record locks. The
 // leader skips aborted records without moving the start offset, and then delivers nothing more.
+// Only a new acknowledgement moves it, so a record that was acknowledged before does not end a run.
 // Errors: those of a fetch or of the read limit, if the group may already stand at such a run.
 Task<std::optional<AbortedRun>> find_aborted_run(ClusterClient& cluster, const PartitionLag* lag,
                                                  std::int64_t record_locks_max, ReadBudget* budget,

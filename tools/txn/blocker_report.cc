@@ -187,15 +187,17 @@ void add_aborted_runs(const ClusterOptions& connection, GroupCheck& check) {
       check.advice.rows.push_back({to_string(it.partition), fact, value});
     };
     const bool is_reached = position_of(it, *it.bounds) >= run.first_offset;
+    const bool has_acknowledged = run.window_end > run.end_offset;
     add(is_reached ? "blocked by" : "warning",
-        fmt::format("the aborted records at offsets {} to {}{} {} the share group's window of {} "
+        fmt::format("the aborted {}records at offsets {} to {}{} {} the share group's window of {} "
                     "record locks, and Kafka then delivers nothing more, at the latest once "
                     "the members restart",
-                    run.first_offset, run.end_offset - 1, run.may_go_on ? " or further" : "",
+                    has_acknowledged ? "and acknowledged " : "", run.first_offset,
+                    run.window_end - 1, run.may_go_on ? " or further" : "",
                     is_reached ? "fill" : "can fill", check.lag.share->record_locks_max));
     const std::string raise =
         fmt::format("raise the group's share.partition.max.record.locks above {}",
-                    run.end_offset - run.first_offset);
+                    run.window_end - run.first_offset);
     if (!is_reached) {
       add("advice", raise + ", or probe again when the members have got there");
       continue;

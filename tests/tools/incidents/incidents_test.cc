@@ -113,6 +113,9 @@ class IncidentOperator {
       table.rows = it.advice.rows;
       findings_ = verdict_words(summarize_group(it).verdict).code;
       ++coverage_[findings_];
+      for (const client::PartitionLag& lag : it.lag.partitions)
+        if (lag.aborted_run && lag.aborted_run->window_end > lag.aborted_run->end_offset)
+          ++coverage_["acknowledged records in a full window"];
       for (const Error& gap : txn::lag_gaps(it.lag)) findings_ += "; " + gap.text;
     }
     txn::add_replica_rows(named_replicas(checks), table);
@@ -365,6 +368,14 @@ TEST_CASE("A large abort behind an unreplicated marker is no good result for a s
   IncidentOperator(incident, coverage).handle_incident();
   CHECK(coverage.contains("unknown"));
   CHECK(coverage.contains("share_window_full"));
+}
+
+TEST_CASE("An acknowledged marker between two small aborts does not free a share group's window",
+          "[tools][incidents]") {
+  Coverage coverage;
+  Incident incident(8779254);
+  IncidentOperator(incident, coverage).handle_incident();
+  CHECK(coverage.contains("acknowledged records in a full window"));
 }
 
 TEST_CASE("probe names what blocks a group, and its advice frees the group without a loss",
