@@ -110,7 +110,15 @@ subdir('tools')
 version_source = vcs_tag(input: 'tools/commands/version.cc.in', output: 'version.cc',
   command: ['git', '-C', meson.project_source_root(), '--git-dir=.git', 'describe', '--always',
     '--dirty', '--exclude=*'], fallback: 'unknown')
-tools_dependencies += declare_dependency(link_with: static_library('version', version_source))
+version_lib = static_library('version', version_source,
+  cpp_args: '-DFENCEPOST_QUICK=@0@'.format(get_option('quick')))
+if get_option('quick')
+  subdir('tools/packaging/quick')
+  executable('fencepost', link_whole: quick_libs, link_with: [asio_lib, version_lib],
+    dependencies: quick_dependencies)
+  subdir_done()
+endif
+tools_dependencies += declare_dependency(link_with: version_lib)
 # The linker keeps the first copy of a template instance, so the optimized libraries come first.
 optimized_objects = []
 foreach optimized : [protocol_lib, client_lib, fencing_lib, minibroker_lib, minibroker_server_lib,

@@ -1,6 +1,6 @@
 # The single-writer library.
 meson.get_compiler('cpp').has_header('tsl/robin_set.h', required: true)  # Debian: robin-map-dev
-fencing_lib = static_library('fencing', files(
+fencing_sources = files(
   'async_processor.cc',
   'generation_fence.cc',
   'offset_ledger.cc',
@@ -59,18 +59,22 @@ fencing_lib = static_library('fencing', files(
   'time/partition_time.cc',
   'time/waiting_range.cc',
   'time/watermarks.cc',
-), cpp_args: '-DXXH_INLINE_ALL', override_options: one_unit,
+)
+fencing_lib = static_library('fencing', fencing_sources,
+  cpp_args: '-DXXH_INLINE_ALL', override_options: one_unit,
   dependencies: [client, dependency('libxxhash').partial_dependency(compile_args: true)])
 fencing = declare_dependency(link_with: fencing_lib, dependencies: [client])
 
 # The fold of `fencepost worker`, and the queries that `fencepost torture --simulated` runs.
-fencing_example_lib = static_library('fencing_example', files(
+fencing_example_sources = files(
   'example/adapters.cc',
   'example/nexmark/batch.cc',
   'example/nexmark/events.cc',
   'example/nexmark/queries.cc',
   'example/tally.cc',
-), dependencies: [fencing], override_options: one_unit)
+)
+fencing_example_lib = static_library('fencing_example', fencing_example_sources,
+  dependencies: [fencing], override_options: one_unit)
 fencing_example = declare_dependency(link_with: fencing_example_lib, dependencies: [fencing])
 
 fencing_installed = custom_target(output: 'libfencepost-fencing.a',

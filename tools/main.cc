@@ -72,6 +72,14 @@ void add_commands(CLI::App& app, int& exit_code) {
   add_group("measuring Fencepost itself", {add_conform, add_bench});
 }
 
+// These commands compute for long, measure time, or serve clients in real time.
+void warn_of_quick_build(const CLI::App& app) {
+  for (const char* command :
+       {"bench", "check", "course", "explore", "grade", "serve", "torture", "worker"})
+    if (app.got_subcommand(command))
+      complain("fencepost: this build is unoptimized and slow; tools/demo builds a fast one\n");
+}
+
 }  // namespace
 
 }  // namespace fencepost::tools
@@ -85,6 +93,7 @@ int main(int argc, char** argv) {
   int exit_code = exit_held;
   app.set_version_flag("--version", version_text(), "Print the version and exit");
   add_commands(app, exit_code);
+  if (is_quick_build()) app.parse_complete_callback([&app] { warn_of_quick_build(app); });
   // Set last, because subcommands would inherit it.
   app.footer(
       "Run `fencepost help COMMAND` for a command's options. To begin:\n"

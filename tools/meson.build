@@ -28,9 +28,10 @@ subdir('scenario/verdict')
 scenario_dependencies = [minibroker_server, client, fencing, real_cluster_dependencies,
   dependency('fmt'), dependency('yaml-cpp'), dependency('nlohmann_json'), dependency('re2')]
 # The tables have names of their own for the types of arguments.
-verbs_lib = static_library('verbs', 'scenario/verbs/actor_verb_table.cc', 'scenario/verbs/verbs.cc',
+verbs_sources = files('scenario/verbs/actor_verb_table.cc', 'scenario/verbs/verbs.cc',
   'scenario/verbs/operator_verb_table.cc', 'scenario/verbs/processor_verb_table.cc',
-  'scenario/verbs/world_verb_table.cc', dependencies: scenario_dependencies)
+  'scenario/verbs/world_verb_table.cc')
+verbs_lib = static_library('verbs', verbs_sources, dependencies: scenario_dependencies)
 scenario_lib = static_library('scenario', scenario_sources, link_with: verbs_lib, cpp_args: cold,
   dependencies: scenario_dependencies, override_options: hardly_optimised)
 scenario = declare_dependency(link_with: scenario_lib, dependencies: scenario_dependencies)

@@ -46,7 +46,8 @@ if meson.is_subproject()
   subdir_done()
 endif
 
-if 'client' in libraries
+shared_client = []
+if 'client' in libraries and get_option('b_staticpic')
   # Only source code is compatible between releases, so each has its own soname.
   shared_client = shared_library('fencepost', link_whole: client_installed, link_language: 'cpp',
     dependencies: [client_blocking], link_depends: 'exports.map',

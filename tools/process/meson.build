@@ -1,10 +1,12 @@
 # Child processes and temporary folders.
+process_sources = files(
+  'child_process.cc',
+  'process_tree.cc',
+  'scratch_directory.cc',
+  'this_process.cc',
+  'watchdog.cc',
+  'write_trap.cc',
+)
 process = declare_dependency(dependencies: [protocol],
-  link_with: static_library('process', files(
-    'child_process.cc',
-    'process_tree.cc',
-    'scratch_directory.cc',
-    'this_process.cc',
-    'watchdog.cc',
-    'write_trap.cc',
-  ), dependencies: [protocol], override_options: hardly_optimised))
+  link_with: static_library('process', process_sources, dependencies: [protocol],
+    override_options: hardly_optimised))

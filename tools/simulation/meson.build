@@ -1,7 +1,7 @@
 # The simulator, with the workloads of Processors. The scenario engine shares its world.
 simulation_dependencies = [fencing, minibroker, dependency('fmt')]
 record_generator_source = files('record_generator.cc')
-simulation_lib = static_library('simulation', record_generator_source + files(
+simulation_sources = record_generator_source + files(
   'faults/broker_defects.cc',
   'faults/injector.cc',
   'faults/injector_operator.cc',
@@ -50,7 +50,9 @@ simulation_lib = static_library('simulation', record_generator_source + files(
   'workloads/processor/races.cc',
   'workloads/processor/run.cc',
   'workloads/processor/workload_timers.cc',
-), dependencies: simulation_dependencies, override_options: one_unit)
+)
+simulation_lib = static_library('simulation', simulation_sources,
+  dependencies: simulation_dependencies, override_options: one_unit)
 simulation = declare_dependency(link_with: simulation_lib, dependencies: simulation_dependencies)
 
 # The host and the workload for blocking clients. The program does not use it.

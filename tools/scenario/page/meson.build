@@ -12,5 +12,6 @@ foreach script : ['page.js', 'live.js']
 endforeach
 configure_file(input: 'page_text.h.in', output: 'page_text.h',
   configuration: {'page': page_html, 'script': viewer_script, 'style': fs.read('viewer.css')})
-page = declare_dependency(link_with: static_library('page', 'page.cc', dependencies: [protocol],
+page_sources = files('page.cc')
+page = declare_dependency(link_with: static_library('page', page_sources, dependencies: [protocol],
   override_options: hardly_optimised))
