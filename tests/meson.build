@@ -7,6 +7,8 @@ add_test_setup('whole', env: {'TEST_EXHAUSTIVE': exhaustive ? '1' : '0'}, is_def
 # Plain tools/test builds and runs the suite "quick" with this setup. A test in that suite takes
 # seconds, downloads nothing, and needs only what `tools/prepare test` installs.
 add_test_setup('samples', env: {'TEST_EXHAUSTIVE': '0'})
+# CI also runs the suite "libraries" under AddressSanitizer and UndefinedBehaviorSanitizer.
+
 test_main = static_library('test_main', 'test_main.cc', override_options: unoptimised,
   dependencies: [catch2], include_directories: root)
 

@@ -407,27 +407,23 @@ TEST_CASE("A header, and a source without one, opens with what it is", "[tidy]")
 }
 
 TEST_CASE("The top level holds nothing but what the layout names", "[tidy]") {
-  const std::set<std::string> allowed = {".ci",
-                                         ".clang-format",
-                                         ".clang-tidy",
-                                         ".gitignore",
-                                         "CONTRIBUTING.md",
+  const std::set<std::string> allowed = {"CONTRIBUTING.md",
+                                         "LICENSE",
                                          "README.md",
                                          "client",
                                          "fencing",
                                          "meson.build",
+                                         "meson_options.txt",
                                          "minibroker",
                                          "protocol",
+                                         "pyproject.toml",
                                          "scenarios",
                                          "tests",
-                                         "tools",
-                                         "LICENSE",
-                                         "meson_options.txt",
-                                         "pyproject.toml",
-                                         ".gitattributes"};
+                                         "tools"};
   std::vector<std::string> violations;
   for (const std::string& path : project_files(FENCEPOST_SOURCE_ROOT)) {
-    if (!allowed.contains(part_of(path, 0))) violations.push_back(path);
+    // Git, CI and the editors look for their settings in dot-files.
+    if (!path.starts_with('.') && !allowed.contains(part_of(path, 0))) violations.push_back(path);
   }
   require_none(violations);
 }

@@ -9,7 +9,7 @@ test('buffers', executable('buffers_test', files(
   ), override_options: unoptimised, link_with: test_main,
   dependencies: [simulated_cluster, certificates, catch2, dependency('liblz4'),
     dependency('libzstd')]),
-  suite: 'quick', timeout: 240)
+  suite: ['libraries', 'quick'], timeout: 240)
 
 # For tests/long/batches and the benchmarks.
 executable('records', 'clients/records.cc', record_generator_source,

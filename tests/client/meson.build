@@ -25,7 +25,7 @@ test('client', executable('client_test', files(
   'lasting_conditions_test.cc',
   'dialer_test.cc',
 ), override_options: unoptimised, link_with: [test_main, client_world],
-  dependencies: [client, minibroker, certificates, simulated_cluster, catch2]), suite: 'quick')
+  dependencies: [client, minibroker, certificates, simulated_cluster, catch2]), suite: ['libraries', 'quick'])
 
 settings_page = executable('settings_page', 'settings_page.cc', override_options: unoptimised,
   dependencies: [client])
@@ -39,7 +39,7 @@ test('client blocking', executable('blocking_test', files(
   'exactly_once_session_test.cc',
   'producer_test.cc',
 ), override_options: unoptimised, link_with: test_main,
-  dependencies: [client_blocking, minibroker_server, catch2]), timeout: 240, suite: 'quick')
+  dependencies: [client_blocking, minibroker_server, catch2]), timeout: 240, suite: ['libraries', 'quick'])
 
 client_threads = executable('threads', 'threads.cc', override_options: unoptimised,
   dependencies: [client_blocking])
@@ -69,7 +69,7 @@ client_simulation = executable('client_simulation', files(
 test('client simulation of a start whose new topics delayed replication', client_simulation,
   args: ['seed=7705689', 'runs=1', 'faults=0'], timeout: 120)
 test('client simulation sample', client_simulation, args: ['seed=1', 'runs=20'], timeout: 400,
-  suite: 'quick')
+  suite: ['libraries', 'quick'])
 if exhaustive
   test('client simulation', client_simulation, args: ['seed=1', 'runs=1500'], timeout: 400,
     priority: 1)
@@ -89,7 +89,7 @@ test('client in virtual time', executable('virtual_time_test', files(
   'simulation/tokens.cc',
   'transaction_loop_test.cc',
 ), override_options: unoptimised, link_with: [test_main, client_world],
-  dependencies: [simulated_clients, golden, catch2]), suite: 'quick', timeout: 600)
+  dependencies: [simulated_clients, golden, catch2]), suite: ['libraries', 'quick'], timeout: 600)
 
 foreach example : ['session', 'consuming', 'loop']
   configure_file(input: '../../client/README.md', output: example + '_example.inc', capture: true,

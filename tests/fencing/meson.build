@@ -29,12 +29,12 @@ fencing_test = executable('fencing_test', files(
   'simulation_test.cc',
 ), override_options: unoptimised, link_with: [test_main, client_world, owner_world],
   dependencies: [fencing_example, simulated_cluster, catch2])
-test('fencing', fencing_test, args: '~[simulation]', timeout: 120, suite: 'quick')
+test('fencing', fencing_test, args: '~[simulation]', timeout: 120, suite: ['libraries', 'quick'])
 
 executable('threads', 'threads.cc', build_by_default: false, dependencies: [fencing_example])
 
 test('simulation sample', fencepost, timeout: 400, priority: 1,
-  args: ['torture', '--simulated', '--runs', '8'], suite: 'quick')
+  args: ['torture', '--simulated', '--runs', '8'], suite: ['libraries', 'quick'])
 if exhaustive
   test('simulation', fencepost, timeout: 400, priority: 1,
     args: ['torture', '--simulated', '--runs', '1000'])
@@ -63,4 +63,4 @@ fencing_claims = executable('fencing_claims', files(
   'claims/writer_test.cc',
 ), override_options: unoptimised, link_with: [test_main, owner_world],
   dependencies: [fencing_example, simulated_cluster, catch2])
-test('fencing_claims', fencing_claims, suite: 'quick')
+test('fencing_claims', fencing_claims, suite: ['libraries', 'quick'])

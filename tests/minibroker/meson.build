@@ -23,7 +23,7 @@ subdir('share')
 
 test('minibroker', executable('minibroker_test', minibroker_tests,
   override_options: unoptimised, link_with: test_main, dependencies: [minibroker, golden, catch2]),
-  env: {'TEST_EXHAUSTIVE': '0'}, timeout: 120, suite: 'quick')
+  env: {'TEST_EXHAUSTIVE': '0'}, timeout: 120, suite: ['libraries', 'quick'])
 # The address sanitizer counts allocations too.
 if get_option('b_sanitize') == 'none'
   test('minibroker memory', executable('memory_test', files('../memory_use.cc', 'log/memory_test.cc'),

@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
-"""Runs tools/test, tools/build and tools/demo on a tiny Meson project that compiles nothing.
+"""Runs tools/test, tools/build, tools/demo and tools/lint on a tiny Meson project.
 
 A stand-in replaces tools/prepare, so nothing is installed.
 """
 
 import functools
+import os
+import re
 import shutil
 import subprocess
 import sys
@@ -17,7 +19,7 @@ from shell import ROOT, run
 sys.path.insert(0, str(ROOT / "tests/interop"))
 import cases
 
-COPIED = ["tools/build", "tools/demo", "tools/test", ".ci/run"]
+COPIED = ["tools/build", "tools/configure", "tools/demo", "tools/test", ".ci/run"]
 COPIED += ["tests/count_results.py", "tests/suite_targets.py"]
 # Like Meson's unity files, the target names its source by an absolute path.
 PROJECT = """project('tiny')
@@ -158,44 +160,90 @@ def ci_stops_at_once_without_the_history(root: Path) -> None:
 
 
 def add_passing_ci_steps(root: Path) -> None:
-    add_test(root, "protocol", '[ "$TEST_EXHAUSTIVE" = 1 ]', "suite: 'other'")
-    steps = ["tools/layout", "tools/lint", "tests/released/check", "tests/fuzz/run", "program"]
-    steps += ["tests/long/differential", "tests/long/releases", "tests/long/single-writer"]
-    for step in steps:
-        write_script(root / step, "")
-    write_script(root / "tests/sanitized", "sleep 1; meson setup build-sanitized")
-    write_script(root / "tests/rotation", "echo 0 passed, 0 failed, 0 skipped")
+    """Each step appends its name to the file `ran`."""
+    note = f'echo "${{0##*/}}" >> "{root}/ran"'
+    add_test(root, "whole", '[ "$TEST_EXHAUSTIVE" = 1 ]', "suite: 'other'")
+    add_test(root, "library", f'echo "${{PWD##*/}}" >> "{root}/ran"', "suite: 'libraries'")
+    steps = ["tools/layout", "tools/lint", "tools/demo", "tests/released/check", "tests/fuzz/run"]
+    long_tests = ["differential", "releases", "single-writer", "mutants", "client-threads"]
+    for step in steps + [f"tests/long/{it}" for it in long_tests]:
+        write_script(root / step, note)
+    write_script(root / "program", "")
+    write_script(root / "build-quick/fencepost", '[ "$1" = run ] || echo unoptimized')
+    write_script(root / "tools/build", 'cd "$(dirname "$0")/.."; tools/configure "$1"; ninja -C "$1"')
+    write_script(root / "tools/configure", '[ -e "$1" ] || meson setup "$1"')
+    write_script(root / "tests/rotation", f"{note}; echo 1 passed, 0 failed, 0 skipped")
     write_script(root / "tests/released/HEAD/flags.tsv", "")
     commit_all(root)
 
 
-def a_late_ci_run_names_what_it_leaves_out_and_still_fails_on_lint(root: Path) -> None:
+def steps_of_ci(root: Path, *stages: str, **variables: str) -> list[str]:
+    (root / "ran").write_text("")
+    run(root / ".ci/run", *stages, env=variables)
+    return (root / "ran").read_text().split()
+
+
+def ci_runs_the_same_steps_on_a_slow_machine(root: Path) -> None:
+    add_passing_ci_steps(root)
+    steps = steps_of_ci(root)
+    assert {"build-sanitized", "client-threads", "mutants", "lint"} < set(steps), steps
+    assert steps_of_ci(root, SECONDS=str(70 * 60)) == steps
+
+
+def the_stages_of_the_workflow_run_alone_and_add_up_to_ci(root: Path) -> None:
+    add_passing_ci_steps(root)
+    workflow = (ROOT / ".github/workflows/ci.yml").read_text()
+    stages = re.findall(r"stage: \[(.*)\]", workflow)[0].split(", ")
+    alone = []
+    for stage in stages:
+        for folder in ["build", "build-sanitized"]:
+            shutil.rmtree(root / folder, ignore_errors=True)
+        alone += steps_of_ci(root, stage)
+    assert alone == steps_of_ci(root), alone
+    assert steps_of_ci(root, "build") == []
+    assert "unknown stage lnit" in run(root / ".ci/run", "lnit", code=2)
+
+
+def a_failed_stage_fails_ci_and_the_later_ones_still_run(root: Path) -> None:
     add_passing_ci_steps(root)
     write_script(root / "tools/lint", "echo a finding; exit 1")
-    late = {"SECONDS": str(40 * 60), "SANITIZE_BY_MINUTE": ""}
-    output = run(root / ".ci/run", env=late, code=1)
-    assert "a finding" in output, output
-    assert output.endswith("run tools/test --sanitized\n9 passed, 1 failed, 0 skipped\n"), output
-    assert "did not fit" not in run(root / "tools/test", "--all", env=late, code=1)
-    # The build is cached, and the time passes while the script waits for the linters.
-    for minutes, fits in [(20, True), (28, False)]:
-        slow = {"BASH_FUNC_wait%%": f'() {{ SECONDS={minutes * 60}; builtin wait "$@"; }}'}
-        output = run(root / ".ci/run", env=slow, code=1)
-        assert ("did not fit" not in output) == fits, output
-    assert run(root / "tools/test", "--sanitized").endswith("\n3 passed, 0 failed, 0 skipped\n")
+    output = run(root / ".ci/run", "lint", "threads", code=1)
+    assert "a finding" in output and output.endswith("\n2 passed, 1 failed, 0 skipped\n"), output
+    assert run(root / "tools/test", "--sanitized").endswith("\n4 passed, 0 failed, 0 skipped\n")
 
 
 def ci_gives_the_slices_the_time_left_and_counts_them(root: Path) -> None:
     add_passing_ci_steps(root)
+    none_ran = "echo left out: 9 of 9 slices; echo 0 passed, 0 failed, 0 skipped; exit 77"
     for script, code, total in [
-        ("echo 3 passed, 0 failed, 0 skipped", 0, "14 passed, 0 failed, 0 skipped"),
-        ("echo 0 passed, 0 failed, 1 skipped; exit 77", 1, "11 passed, 1 failed, 1 skipped"),
-        ("echo 3 passed, 0 failed, 0 skipped; kill -KILL $$", 1, "11 passed, 1 failed, 0 skipped"),
+        ("echo 3 passed, 0 failed, 0 skipped", 0, "4 passed, 0 failed, 0 skipped"),
+        ("echo 1 passed, 2 failed, 0 skipped; exit 1", 1, "2 passed, 2 failed, 0 skipped"),
+        ("echo 0 passed, 0 failed, 1 skipped; exit 77", 1, "1 passed, 1 failed, 1 skipped"),
+        ("echo 3 passed, 0 failed, 0 skipped; kill -KILL $$", 1, "1 passed, 1 failed, 0 skipped"),
+        (none_ran, 0, "1 passed, 0 failed, 9 skipped"),
     ]:
-        write_script(root / "tests/rotation", f'echo "${{2#--seconds=}}" > seconds; {script}')
-        output = run(root / ".ci/run", code=code)
+        write_script(root / "tests/rotation", f'echo "$2" > limit; {script}')
+        output = run(root / ".ci/run", "build", "slices", code=code)
         assert output.endswith(f"\n{total}\n"), output
-        assert 45 * 60 < int((root / "seconds").read_text()) < 52 * 60
+        assert 45 * 60 < int((root / "limit").read_text().removeprefix("--seconds=")) <= 50 * 60
+    run(root / ".ci/run", "slices", env={"FENCEPOST_SHARD": "2/8"}, code=77)
+    assert (root / "limit").read_text() == "--shard=2/8\n"
+
+
+def lint_reports_a_compiler_warning_whoever_built_the_file(root: Path) -> None:
+    for file in ["tools/lint", "tools/compile_commands.py"]:
+        shutil.copy(ROOT / file, root / file)
+    write_script(root / "bin/clang-tidy-22", "")
+    project = "project('tiny', 'cpp', default_options: ['unity=on'])\nexecutable('a', 'a.cc')\n"
+    (root / "meson.build").write_text(project)
+    variables = {"PATH": f"{root}/bin:{os.environ['PATH']}"}
+    for builder in [["true"], ["tools/build", "build"], ["ninja", "-C", "build"]]:
+        for body, code in [("int unused;", 1), ("", 0)]:
+            (root / "a.cc").write_text(f"int main() {{ {body} }}\n")
+            run(*builder, cwd=root)
+            for _ in ["cold", "warm"]:
+                output = run("tools/lint", "build", "a.cc", cwd=root, env=variables, code=code)
+                assert ("unused variable" in output) == bool(code), output
 
 
 def the_reason_for_a_failed_download_is_shown(root: Path) -> None:
@@ -243,8 +291,11 @@ CASES = [
     a_killed_compiler_runs_again_alone,
     a_run_that_only_skipped_is_not_a_success,
     ci_stops_at_once_without_the_history,
-    a_late_ci_run_names_what_it_leaves_out_and_still_fails_on_lint,
+    ci_runs_the_same_steps_on_a_slow_machine,
+    the_stages_of_the_workflow_run_alone_and_add_up_to_ci,
+    a_failed_stage_fails_ci_and_the_later_ones_still_run,
     ci_gives_the_slices_the_time_left_and_counts_them,
+    lint_reports_a_compiler_warning_whoever_built_the_file,
     the_reason_for_a_failed_download_is_shown,
     a_missing_locale_does_not_stop_the_build,
     binary_output_does_not_hide_a_failure,

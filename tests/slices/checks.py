@@ -14,7 +14,7 @@ from pathlib import Path
 sys.path += [str(Path(__file__).resolve().parents[1] / it) for it in ("check", "packages")]
 import verdicts
 from scripts import commit_all, write_script
-from selection import next_slice, parse_table, plan
+from selection import next_slice, parse_table, plan, shard
 from shell import ROOT, run
 
 
@@ -43,6 +43,13 @@ class Table(unittest.TestCase):
     def test_every_need_is_known(self) -> None:
         known = runpy.run_path(str(ROOT / "tests/rotation"))["NEEDS"]
         self.assertEqual([need for it in self.slices for need in it.needs if need not in known], [])
+
+    def test_the_shards_hold_each_slice_once_and_are_about_equally_long(self) -> None:
+        for count in range(1, 20):
+            parts = [shard(self.slices, it + 1, count) for it in range(count)]
+            self.assertCountEqual([it for part in parts for it in part], self.slices)
+            minutes = [sum(it.minutes for it in part) for part in parts]
+            self.assertLessEqual(max(minutes) - min(minutes), 12)
 
     def test_a_malformed_row_is_refused_with_its_line(self) -> None:
         for row in ["1 | a", "1 | a |", "13 | a | b", "x | a | b", "1 | A=1 | b", "1|a|b|c|d"]:
@@ -143,10 +150,17 @@ class Command(unittest.TestCase):
         self.assertEqual(self.selected(FENCEPOST_BASE=self.releases[0]), ["old", "new"])
         self.assertIn("unknown", self.rotation("--list", 2, FENCEPOST_BASE="unknown"))
 
-    def test_what_did_not_fit_is_printed_and_not_counted(self) -> None:
-        left = "did not fit: slice 1, new (3 min, covers 1 changed)\n"
+    def test_what_did_not_fit_is_printed_and_counted(self) -> None:
+        left = "did not fit: slice 1, new (3 min, covers 1 changed)\nleft out: 1 of 2 slices\n"
         self.assertIn(f"{left}1 passed, 0 failed", self.rotation("--seconds=179"))
-        self.assertIn("\n0 passed, 0 failed", self.rotation("--seconds=-5"))
+
+    def test_a_run_of_no_slice_is_no_success(self) -> None:
+        self.assertIn("left out: 2 of 2 slices\n0 passed", self.rotation("--seconds=-5", 77))
+
+    def test_a_shard_runs_only_its_slices(self) -> None:
+        self.assertIn("left out: 0 of 1 slices\n1 passed", self.rotation("--shard=2/2", CODE="1"))
+        self.assertIn("0 passed, 1 failed", self.rotation("--shard=1/2", 1, CODE="1"))
+        self.assertIn("no shard", self.rotation("--shard=0/2", 2))
 
     def test_the_time_that_a_slice_did_not_use_goes_to_the_next(self) -> None:
         self.assertIn("2 passed", self.rotation("--seconds=240"))

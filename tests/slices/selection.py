@@ -39,13 +39,13 @@ def parse_slice(cells: list[list[str]]) -> Slice:
 
 
 def parse_table(text: str) -> tuple[list[Slice], list[str]]:
-    """Returns the slices and the tests for a release. Raises ValueError for a malformed row."""
+    """Returns the slices and the other tests. Raises ValueError for a malformed row."""
     slices, release_tests = [], []
     for number, line in enumerate(text.splitlines(), start=1):
         match [cell.split() for cell in line.partition("#")[0].split("|")]:
             case [[]]:
                 pass
-            case [["release"], [test]]:
+            case [["release" | "stage"], [test]]:
                 release_tests.append(test)
             case cells:
                 try:
@@ -81,6 +81,14 @@ def plan(slices: list[Slice], changed: list[str], commit: str, offered: set[str]
     others = [it for it in possible if it not in selected]
     others.sort(key=lambda it: hashlib.sha256(f"{commit} {it}".encode()).digest())
     return selected + others
+
+
+def shard(slices: list[Slice], number: int, count: int) -> list[Slice]:
+    """One of `count` parts of about equal length, numbered from 1. Only the table decides."""
+    parts: list[list[Slice]] = [[] for _ in range(count)]
+    for row in sorted(slices, key=lambda it: -it.minutes):
+        min(parts, key=lambda part: sum(it.minutes for it in part)).append(row)
+    return parts[number - 1]
 
 
 def next_slice(waiting: list[Slice], seconds_left: float) -> Slice | None:

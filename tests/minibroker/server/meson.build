@@ -13,4 +13,4 @@ test('minibroker_server', executable('minibroker_server_test', files(
   ),
   cpp_args: httplib_args,
   override_options: unoptimised, link_with: test_main, dependencies: [minibroker_server, catch2]),
-  suite: 'quick', timeout: 300)
+  suite: ['libraries', 'quick'], timeout: 300)
