@@ -17,7 +17,25 @@ SharedBytes only_header(std::int16_t api_key, std::int16_t api_version) {
   return Codec<RequestHeader>::encode(header, 1).value().flatten();
 }
 
+// Defines outcome_of(). The build takes the examples from protocol/README.md.
+#include "tests/protocol/decode_example.inc"
+
 }  // namespace
+
+TEST_CASE("The manual's example encodes a header and a body", "[protocol][frames]") {
+#include "tests/protocol/encode_example.inc"
+  const std::string header = "001a00050000000100096d792d636c69656e7400";
+  CHECK(to_hex(bytes.view()) == header + "0274000000000000000700000100");
+}
+
+TEST_CASE("The manual's example tells success, refusal and damage apart", "[protocol][frames]") {
+  const SharedBytes accepted =
+      encode_response(EndTxnResponse{.producer_epoch = 3}, 5, 1)->flatten();
+  CHECK(outcome_of(accepted) == "next epoch 3");
+  CHECK_THAT(outcome_of(accepted.slice(0, accepted.size() - 2)), Catch::Contains("producerEpoch"));
+  const EndTxnResponse refused{.error_code = ErrorCode::producer_fenced};
+  CHECK(outcome_of(encode_response(refused, 5, 1)->flatten()) == "PRODUCER_FENCED");
+}
 
 TEST_CASE("A request's header is read in every version, up to the request", "[protocol][frames]") {
   EndTxnRequest request;

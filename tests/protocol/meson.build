@@ -6,6 +6,11 @@ message_types = static_library('message_types', files(
 ), cpp_args: fuzzed, override_options: hardly_optimised,
   dependencies: [protocol, golden, dependency('nlohmann_json')])
 
+foreach example : ['encode', 'decode', 'add']
+  configure_file(input: '../../protocol/README.md', output: example + '_example.inc', capture: true,
+    command: [find_program('../client/extract_example'), '@INPUT@', example])
+endforeach
+
 test('protocol', executable('protocol_test', files(
     'annotation_test.cc',
     'base/bytes_test.cc',

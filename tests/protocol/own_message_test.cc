@@ -35,5 +35,15 @@ TEST_CASE("The codec takes a message whose fields are only a std::tuple", "[prot
   CHECK(*message_type<Balance>().to_json(bytes, 1) == R"({"account":"a","cents":258})");
 }
 
+// Defines Receipt. The build takes it from protocol/README.md.
+#include "tests/protocol/add_example.inc"
+
+TEST_CASE("The manual's new field is written from its first version on", "[protocol][codec]") {
+  const Receipt receipt{.cents = 258, .note = "a"};
+  CHECK(to_hex(Codec<Receipt>::encode(receipt, 0)->flatten().view()) == "0102");
+  CHECK(to_hex(Codec<Receipt>::encode(receipt, 1)->flatten().view()) == "0102000161");
+  CHECK(Codec<Balance>::encode({"a", 258, {}}, 0).error().kind == ErrorKind::not_encodable);
+}
+
 }  // namespace
 }  // namespace fencepost::protocol

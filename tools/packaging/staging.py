@@ -10,7 +10,7 @@ from man_page import man_page
 from project import ROOT, output_of
 
 GLIBC_LIBRARY = re.compile(r"lib(c|m|dl|rt|pthread|resolv|util)\.so")
-DOCUMENTED_FOLDERS = ["client", "fencing", "minibroker", "scenarios", "tests", "tools"]
+DOCUMENTED_FOLDERS = ["client", "fencing", "minibroker", "protocol", "scenarios", "tests", "tools"]
 
 
 def with_parent(path: Path) -> Path:
