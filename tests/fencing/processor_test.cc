@@ -85,12 +85,14 @@ TEST_CASE("An offset out of range needs a policy", "[processor]") {
 
 TEST_CASE("A stale owner reports no loss for input that its successor has folded", "[processor]") {
   ProcessorWorld world;
-  world.options.settings.emplace_back("session.timeout.ms=6000");
   world.options.safety.on_data_loss = GENERATE(OffsetReset::refuse, OffsetReset::earliest);
-  world.produce({"a=1"});
+  // After a record of its own, an owner takes the partition over again in any case.
+  world.produce_and_process({"a=1"});
   world.start();
   world.host->pause();
-  world.wait(10);
+  world.wait(GENERATE(0, 2, 12));
+  const std::string member_id = world.brokers().groups().at(0).members.at(0);
+  REQUIRE(world.brokers().expire_member("g", member_id, world.now()));
   {
     simulation::HostedProcessor successor(*world.world, world.resolved());
     world.produce({"a=2", "a=3"});
