@@ -163,15 +163,22 @@ class DeploymentRun {
     if (!is_refused()) instances_.assign(1, &next);
   }
 
-  // Returns false if it was refused before any instance had started it. Those that were to run it
-  // are then down.
+  // Returns false if it was refused before any instance had committed with it. Those that were to
+  // run it are then down.
   bool deploy(Version& next, const DeploymentChange& change) {
     roll_out(next, change);
-    require([&] { return next.has_started || !next.objections.empty(); },
+    const auto is_refused = [&next] { return !next.has_started && !next.objections.empty(); };
+    require([&] { return next.has_started || is_refused(); },
             "the change neither starts nor is refused");
+    const std::string failure = "a change that was accepted does not come to run";
+    if (next.has_started) {
+      assign_all(&next);
+      ledger_.resume();
+      require([&] { return instances_.all_run(next) || is_refused(); }, failure);
+    }
     for (const int worker : {0, 1})
       if (!next.has_started && instances_.assigned(worker) == &next) stop({worker});
-    if (next.has_started) settle(next, "a change that was accepted does not come to run");
+    if (next.has_started) settle(next, failure);
     return next.has_started;
   }
 

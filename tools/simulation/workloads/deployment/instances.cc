@@ -41,6 +41,7 @@ Instances::Instances(Context& context)
         [this, worker](auto&, auto&, std::uint64_t seed) { return launch(worker, seed); });
     it.on_end = [this, worker](Host& ended) {
       judge_exit(slot(worker), static_cast<HostedTopology&>(ended));
+      forget_start_without_commit(worker);
     };
   }
 }
@@ -92,6 +93,8 @@ std::unique_ptr<Host> Instances::launch(int worker, std::uint64_t seed) {
   auto host = std::make_unique<HostedTopology>(context_.world, std::move(options), seed);
   host->add_tap({[&it](const SharedBytes& request) {
     if (!it.first_write && !only_reads(api_key_in(request))) it.first_write = api_key_in(request);
+    if (api_key_in(request) == protocol::ApiKey::txn_offset_commit)
+      it.version->has_sent_offsets = true;
   }});
   return host;
 }
@@ -166,6 +169,18 @@ void Instances::judge_first_start(const Version& version) {
     context_.findings.violate(
         fmt::format("a change starts although {}", is_running ? "an old instance has other edges"
                                                               : "it strands or repeats records"));
+}
+
+// The shape is stored with the offsets. Until then the old instances can go on, and give the next
+// start a true cause to refuse.
+void Instances::forget_start_without_commit(int worker) {
+  Version& version = *slot(worker).version;
+  if (version.before == nullptr || version.has_sent_offsets) return;
+  for (int other = 0; other < context_.plan.workers; ++other)
+    if (other != worker && slot(other).version == &version && process(other) != nullptr &&
+        !process(other)->stages().empty())
+      return;
+  version.has_started = false;
 }
 
 void Instances::judge_exit(const Slot& slot, const HostedTopology& ended) {

@@ -16,7 +16,8 @@ struct Version {
   bool has_edited_state = false;    // which its state.adopt does not cover
 
   fencing::Topology topology = topology_of(layout);
-  bool has_started = false;
+  bool has_started = false;  // false again if the start has left no trace, or was rolled back
+  bool has_sent_offsets = false;
   Instant started_at{};
   Instant ran_at{};  // the last tick at which an instance ran its stages
   // Of the last start that was rightly refused.
@@ -66,6 +67,7 @@ class Instances {
   [[nodiscard]] fencing::Topology topology_for(const Version& version,
                                                const std::string& name) const;
   void judge_first_start(const Version& version);
+  void forget_start_without_commit(int worker);
   void judge_exit(const Slot& slot, const HostedTopology& ended);
   void judge_refusal(const Slot& slot);
   [[nodiscard]] bool was_disturbed(const Slot& slot) const;
