@@ -6,8 +6,8 @@ quick_units = {
   'scenario': scenario_sources,
   'broker': protocol_sources + table_sources + minibroker_sources + minibroker_server_sources,
   'client': client_sources + fencing_sources + fencing_example_sources,
-  'main': tools_sources + labs_sources + page_sources + cli_sources + process_sources,
-  'simulation': simulation_sources + faults_sources + verbs_sources,
+  'main': tools_sources + labs_sources + page_sources,
+  'simulation': simulation_sources + faults_sources + verbs_sources + cli_sources + process_sources,
 }
 quick_dependencies = protocol_dependencies + minibroker_dependencies
 quick_dependencies = declare_dependency(dependencies: [command_parts, quick_dependencies])
