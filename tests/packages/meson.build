@@ -2,6 +2,8 @@
 if get_option('b_sanitize') == 'none'
   test('libraries', find_program('libraries.py'), args: [meson.project_build_root()],
     depends: installable, suite: 'interop', env: interop_environment, timeout: 240)
+  test('readme', find_program('readme.py'), args: [fencepost, client_relay],
+    env: interop_environment, timeout: 240)
   test('prepare', find_program('prepare.py'), env: interop_environment)
   test('scripts', find_program('scripts.py'), env: interop_environment, timeout: 240)
   test('slices', find_program('../slices/checks.py'), env: interop_environment, timeout: 120)

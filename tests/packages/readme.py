@@ -1,0 +1,75 @@
+#!/usr/bin/env python3
+"""Runs each `build/fencepost` command of the README in an empty folder, and finds the output that
+the page shows under it. `serve` plays the reader's cluster, and the relay the reader's program.
+
+usage: readme.py FENCEPOST RELAY
+"""
+
+import functools
+import os
+import re
+import shlex
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "interop"))
+import cases
+from cluster_process import ClusterProcess
+from scripts import write_script
+from shell import ROOT, run
+
+PAGE = (ROOT / "README.md").read_text()
+COMMANDS = re.findall(r"^    (?:\$ )?(build/fencepost .*)\n((?:    (?!build/).*\n)*)", PAGE, re.MULTILINE)
+
+
+def starts_a_server(words: list[str]) -> None:
+    if "--port" not in words:
+        words += ["--port", "0"]
+    words[words.index("--port") + 1] = "0"
+    with subprocess.Popen(words, stdout=subprocess.PIPE, text=True) as server:
+        try:
+            assert any("http://" in line for line in server.stdout), "it printed no address"
+        finally:
+            server.terminate()
+
+
+def works(command: str, shown: str, bootstrap: str) -> None:
+    words = shlex.split(command.replace("localhost:9092", bootstrap), comments=True)
+    if words[1] in ("course", "serve"):
+        starts_a_server(words)
+        return
+    if words[1] == "check":  # tests/long/client-relay runs all trials on this program
+        words.insert(2, "--only=kill:after:EndTxn")
+    output = run(*words)
+    lines = [line[4:] for line in shown.splitlines()]
+    pattern = "".join("(?:.*\n)*?" if it == "..." else re.escape(it) + "\n" for it in lines)
+    assert not lines or re.fullmatch(pattern, output), output
+
+
+def the_example_fails_if_the_owner_is_not_stale(_: str) -> None:
+    lines = Path("fence.yaml").read_text().splitlines(keepends=True)
+    Path("alone.yaml").write_text("".join(it for it in lines if "New.join" not in it))
+    assert "NOT AS EXPECTED" in run("build/fencepost", "run", "alone.yaml", code=1)
+
+
+def the_page_is_short_and_no_command_is_missed(_: str) -> None:
+    assert len(PAGE.split()) < 900
+    assert len(COMMANDS) == PAGE.count("build/fencepost ") > 0
+
+
+def main(fencepost: Path, relay: Path) -> None:
+    named = [(it[0], functools.partial(works, *it)) for it in COMMANDS]
+    others = [the_example_fails_if_the_owner_is_not_stale, the_page_is_short_and_no_command_is_missed]
+    with tempfile.TemporaryDirectory() as work, ClusterProcess(fencepost) as cluster:
+        os.chdir(work)
+        Path("build").symlink_to(fencepost.parent)
+        Path("fence.yaml").write_text(re.findall(r"```yaml\n(.*?)```", PAGE, re.DOTALL)[0])
+        program = f'exec {shlex.quote(str(relay))} in out bootstrap.servers="$1" group.id=g'
+        write_script(Path("your-program"), program)
+        cases.run(named + [(it.__name__, it) for it in others], cluster.bootstrap)
+
+
+if __name__ == "__main__":
+    main(*(Path(it).resolve() for it in sys.argv[1:]))
