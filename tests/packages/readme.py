@@ -54,6 +54,10 @@ def the_example_fails_if_the_owner_is_not_stale(_: str) -> None:
     assert "NOT AS EXPECTED" in run("build/fencepost", "run", "alone.yaml", code=1)
 
 
+def probe_says_that_a_new_cluster_has_no_groups(bootstrap: str) -> None:
+    assert "no groups" in run("build/fencepost", "probe", "--bootstrap", bootstrap, "--all-groups")
+
+
 def the_page_is_short_and_no_command_is_missed(_: str) -> None:
     assert len(PAGE.split()) < 900
     assert len(COMMANDS) == PAGE.count("build/fencepost ") > 0
@@ -61,7 +65,11 @@ def the_page_is_short_and_no_command_is_missed(_: str) -> None:
 
 def main(fencepost: Path, relay: Path) -> None:
     named = [(it[0], functools.partial(works, *it)) for it in COMMANDS]
-    others = [the_example_fails_if_the_owner_is_not_stale, the_page_is_short_and_no_command_is_missed]
+    others = [
+        the_example_fails_if_the_owner_is_not_stale,
+        probe_says_that_a_new_cluster_has_no_groups,
+        the_page_is_short_and_no_command_is_missed,
+    ]
     with tempfile.TemporaryDirectory() as work, ClusterProcess(fencepost) as cluster:
         os.chdir(work)
         Path("build").symlink_to(fencepost.parent)

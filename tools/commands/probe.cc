@@ -185,6 +185,8 @@ void print_probe(const ProbeOptions& options, const Probe& probe) {
   }
   if (!probe.checks) return;
   const txn::GroupChecks& checks = *probe.checks;
+  if (options.is_all_groups && checks.groups.empty() && checks.gaps.empty())
+    complain("fencepost probe: the cluster has no groups\n");
   if (options.is_all_groups)
     fmt::print("{}",
                options.is_json ? txn::all_groups_json_lines(checks) : txn::all_groups_text(checks));
