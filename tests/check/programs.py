@@ -281,6 +281,10 @@ def long_overwritten_loss():
     assert not list(Path(upsert_sink("", only, 0)["logs"]).glob("*-records"))
 
 
+def long_overwritten_loss_without_commit():
+    assert causes(upsert_sink("drops-batch", "--only error=500:before:api", 1)) == ["error-ignored"]
+
+
 def long_filtered_upserts():
     """A filtered record looks lost, until a fault-free run of the same shorter input lacks it too."""
     assert list(Path(upsert_sink("filter", "--only kill:before:OffsetCommit", 0)["logs"]).glob("*-records"))

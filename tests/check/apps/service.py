@@ -16,6 +16,7 @@ These are mistakes:
 
 acks=1          does not wait for replication
 any-status      takes every response for a success
+drops-batch     goes on to the next batch after a failed call, without a commit
 drops-buffer    commits its position at a rebalance or shutdown, without the waiting records
 gives-up        skips a record after three failed calls, or a batch after three failed sends
 ignores-errors  does not look at the results of its sends
@@ -131,8 +132,9 @@ def serve(topic):
             due = due if waiting else time.monotonic() + 0.4
             waiting.append(record)
         if waiting and time.monotonic() > due:
-            send(producer, waiting)
-            consumer.commit(asynchronous=False)
+            if "drops-batch" not in TRAITS or all(post("charge", it, False) for it in waiting):
+                send(producer, waiting)
+                consumer.commit(asynchronous=False)
             waiting.clear()
     on_revoke()
     consumer.close()

@@ -148,9 +148,10 @@ void warm_up(Testbed& bed, const Faults& faults) {
 // Holds back the input that would overwrite a record which is neither stored nor set aside yet.
 // Returns false if the program has finished without that record.
 bool await_touched_records(Testbed& bed, const Judge& judge) {
+  constexpr int overwrites_max = 6;
   std::optional<std::size_t> hiding;
   Unstored state = Unstored::may_come;
-  while (true) {
+  for (int overwrites = 0; overwrites <= overwrites_max;) {
     std::optional<std::size_t> revision;
     const bool is_decided = bed.wait_until([&] {
       if (std::exchange(revision, bed.ledger().revision()) != bed.ledger().revision())
@@ -161,9 +162,14 @@ bool await_touched_records(Testbed& bed, const Judge& judge) {
     if (!is_decided || !hiding) return true;
     if (state == Unstored::is_final) return false;
     // The second wave cannot be split, and the last one is for the end.
-    if (*hiding == bed.fed().records || bed.fed().waves < 2 || bed.waves_left() < 2) return true;
-    bed.feed_records(*hiding - bed.fed().records);
+    if (bed.fed().waves < 2 || bed.waves_left() < 2) return true;
+    // A program that has skipped a batch commits past it with its next record. That record may
+    // cover the loss of one key, but the others stay visible.
+    const std::size_t harmless = *hiding - bed.fed().records;
+    if (harmless == 0) ++overwrites;
+    bed.feed_records(std::max<std::size_t>(harmless, 1));
   }
+  return true;
 }
 
 // Waits for the final output of a trial.
