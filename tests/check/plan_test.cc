@@ -162,6 +162,16 @@ TEST_CASE("a shortened input keeps the offsets of its records, in both arrangeme
   for (const std::string& line : split_at(lines, '\n')) CHECK(all.find(line) != std::string::npos);
 }
 
+TEST_CASE("a wave can be cut before the first record that overwrites another", "[check]") {
+  Wave wave = generate_inputs(relay_options(), 1000).normal.at(2);
+  const auto partitions = static_cast<std::size_t>(relay_options().inputs.at(0).partition_count);
+  CHECK(count_until_key_recurs(wave) == wave.records.size() * 3 / 5);
+  for (TopicRecord& it : wave.records) it.payload.key = "same";
+  CHECK(count_until_key_recurs(wave) == partitions);
+  for (TopicRecord& it : wave.records) it.payload.key.reset();
+  CHECK(count_until_key_recurs(wave) == wave.records.size());
+}
+
 TEST_CASE("plain input has no markers, and no trial that needs them", "[check]") {
   Options options = relay_options();
   options.has_plain_input = true;

@@ -275,7 +275,8 @@ def long_dead_letters():
 
 
 def long_overwritten_loss():
-    only = "--only error=500:before:api@3"
+    """The key of the first record after the warm-up recurs within its wave."""
+    only = "--only error=500:before:api"
     [trial] = upsert_sink("any-status", only, 1)["trials"]
     assert trial["cause"]["id"] == "error-ignored" and trial["in_flight"], trial
     assert not list(Path(upsert_sink("", only, 0)["logs"]).glob("*-records"))

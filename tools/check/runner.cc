@@ -145,7 +145,7 @@ void count_dead_letters(const DeliveryJudge& deliveries, Run& run) {
                             "that topic as --output and judge with --verify"});
 }
 
-Run run_judged(const RunSetup& setup, const Faults& faults, const Expectation& expected) {
+Run run_judged(RunSetup& setup, const Faults& faults, const Expectation& expected) {
   const RecordList input = committed_records(setup.input);
   const DeliveryJudge deliveries(setup.options, input, expected);
   Judge judge{[&](const Ledger& ledger, const Profile& seen) -> Result<Findings> {
@@ -156,6 +156,7 @@ Run run_judged(const RunSetup& setup, const Faults& faults, const Expectation& e
     return deliveries.judge(*compared, ledger.topics(),
                             is_surplus_aborted(setup.options, setup.input, faults, output, seen));
   }};
+  setup.may_overwrite = deliveries.has_overwrites();
   if (deliveries.has_overwrites())
     judge.first_to_hide = [&](const Ledger& ledger, std::size_t fed) {
       const Result<Output> compared = normalize(setup, ledger.output());

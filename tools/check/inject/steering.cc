@@ -30,6 +30,15 @@ Duration half_wait(const Testbed& bed) {
          2;
 }
 
+// An exchange may carry a single record, whose loss a successor in the same wave would hide. But
+// the retry of a lost request needs such a successor, to show whether it overwrites a newer value.
+bool needs_distinct_keys(const Testbed& bed, const Fault& fault) {
+  const Point point = fault.point.value_or(Point());
+  const bool can_split = bed.fed().waves >= 2 && bed.fed().taken == 0 && bed.waves_left() > 1;
+  return bed.setup().may_overwrite && can_split && !point.dependency.empty() &&
+         (fault.action != Action::disconnect || point.phase == Phase::after);
+}
+
 }  // namespace
 
 bool Trap::holds(const SharedEntry& entry, Phase phase) {
@@ -41,10 +50,15 @@ bool Trap::holds(const SharedEntry& entry, Phase phase) {
 SharedEntry Trap::spring(const Fault& fault) {
   const RunSetup& setup = bed_.setup();
   aim_ = Aim(fault, setup.options, *setup.known);
+  const Testbed::Condition is_held = [this] { return held_ != nullptr; };
   for (int round = 0; !held_ && aim_.has_round(round, bed_.waves_left()); ++round) {
     // Topics that got their records in lockstep would fill and flush their buffers together.
-    if (round > 0 || !strikes_at_startup(fault))
-      bed_.feed_spare_wave(half_wait(bed_), [this] { return held_ != nullptr; });
+    const Duration lag = half_wait(bed_);
+    if (round == 0 && needs_distinct_keys(bed_, fault))
+      bed_.feed_records(count_until_key_recurs(setup.input.at(bed_.fed().waves)), WaveMode::plain,
+                        lag, is_held);
+    else if (round > 0 || !strikes_at_startup(fault))
+      bed_.feed_spare_wave(lag, is_held);
     bed_.wait_until([&] { return held_ || aim_.has_missed(bed_.standing(), setup.effort); });
   }
   aim_ = Aim(aim_.point());

@@ -1,6 +1,7 @@
 #include "tools/check/plan/input.h"
 
 #include <functional>
+#include <set>
 
 #include "client/producer/partitioner.h"
 
@@ -155,6 +156,16 @@ Input one_topic_at_a_time(const Wave& wave) {
   Input parts;
   for (auto& [topic, part] : topics) parts.push_back(std::move(part));
   return parts;
+}
+
+std::size_t count_until_key_recurs(const Wave& wave) {
+  std::map<TopicPartition, std::set<std::string>> keys;
+  std::size_t count = 0;
+  for (const TopicRecord& it : wave.records) {
+    if (it.payload.key && !keys[it.partition].insert(*it.payload.key).second) break;
+    ++count;
+  }
+  return count;
 }
 
 std::array<Input, 2> first_records(const Input& input, std::size_t count) {

@@ -51,6 +51,8 @@ std::size_t burst_size_for(const Options& options, Duration record_time);
 // The records of each topic as a wave of their own, the last topic first. A wave with aborted
 // records stays whole.
 Input one_topic_at_a_time(const Wave& wave);
+// How many records come before the first whose key the wave already has in that partition.
+std::size_t count_until_key_recurs(const Wave& wave);
 // The first `count` records of the input, in two arrangements as `normal` and `by_partition`.
 std::array<Input, 2> first_records(const Input& input, std::size_t count);
 
