@@ -119,6 +119,16 @@ TEST_CASE("input ends for a missing record only when its loss would be final", "
                 {{{uncommitted}, 6s}, {{uncommitted, unread}, never_due}});
 }
 
+TEST_CASE("a snapshot waits for the offsets, or for as long as a retry may take", "[check]") {
+  require_times(is_snapshot_due, {
+                                     {{as_it_is}, 0s},
+                                     {{outdated}, never_due},
+                                     {{uncommitted}, 6s},
+                                     {{uncommitted, backing_off}, 36s},
+                                     {{uncommitted, keeps_own_offsets}, 3s},
+                                 });
+}
+
 TEST_CASE("surplus output is final as soon as the program is settled", "[check]") {
   require_times([](const Standing& it) { return is_trial_output_final(it, Damage::irreparable); },
                 {{{backing_off}, 0s}, {{uncommitted}, 700ms}, {{in_transaction}, never_due}});

@@ -206,6 +206,24 @@ TEST_CASE("later input hides nothing in a log or in an aggregate", "[check]") {
   CHECK(sink.first_to_hide(4, {}) == -1);
 }
 
+TEST_CASE("a table needs a snapshot unless each record is a row or has a known successor",
+          "[check]") {
+  UpsertSink sink;
+  sink.options.records_file = "records";
+  const auto needs_snapshot = [&](const std::vector<std::string>& rows) {
+    sink.expected.output[observed_topic] = rows_of(rows);
+    return DeliveryJudge(sink.options, sink.input, sink.expected).needs_snapshot();
+  };
+  CHECK(!needs_snapshot({"a 10005", "b 10006"}));
+  CHECK(!needs_snapshot({"u", "v", "w", "x", "y", "z"}));
+  CHECK(needs_snapshot({"a paid", "b open"}));
+  CHECK(needs_snapshot({"a 10005", "b open"}));
+  for (TopicRecord& it : sink.input) it.payload.key.reset();
+  CHECK(needs_snapshot({"10005", "10006"}));
+  sink.options.records_file.clear();
+  CHECK(!needs_snapshot({"a paid", "b open"}));
+}
+
 TEST_CASE("a stale row is right if every later record of its key is a dead letter", "[check]") {
   const UpsertSink sink;
   CHECK(sink.verdict({"a 10001", "b 10006"}, "a=10003 a=10005").empty());

@@ -70,11 +70,11 @@ def api_service(traits, options, code, view=""):
         return json.loads(run([*command, "--", *app("service", *traits.split())], code))
 
 
-def upsert_sink(traits, options, code):
+def upsert_sink(traits, options, code, row="$1"):
     """Ten keys recur to the end of its input, and the last digit of a value is its key."""
     with tempfile.NamedTemporaryFile("w", buffering=1) as records:
         records.write("".join(f'{{"key": "user{it % 10}", "value": {500000 + it}}}\n' for it in range(100)))
-        newest = " | sort | awk 'NF { rows[$1 % 10] = $1 } END { for (key in rows) print rows[key] }'"
+        newest = " | sort | awk 'NF { rows[$1 % 10] = " + row + " } END { for (key in rows) print rows[key] }'"
         return api_service(traits, f"--records {records.name} {options}", code, newest)
 
 
@@ -284,6 +284,14 @@ def long_overwritten_loss():
 
 def long_overwritten_loss_without_commit():
     assert causes(upsert_sink("drops-batch", "--only error=500:before:api", 1)) == ["error-ignored"]
+
+
+def long_overwritten_loss_in_untraceable_rows():
+    only = "--only error=500:before:api"
+    for mistake in "any-status", "drops-batch":
+        assert "lost" in upsert_sink(mistake, only, 1, "3 * $1")["summary"]
+    report = upsert_sink("", only, 0, "3 * $1")
+    assert not report["warnings"] and len(list(Path(report["logs"]).glob("*-error-500-*"))) == 1, report
 
 
 def long_filtered_upserts():

@@ -145,7 +145,9 @@ void count_dead_letters(const DeliveryJudge& deliveries, Run& run) {
                             "that topic as --output and judge with --verify"});
 }
 
-Run run_judged(RunSetup& setup, const Faults& faults, const Expectation& expected) {
+// With `ends_input`, no record follows once the program has finished those of the faults.
+Run run_judged(RunSetup& setup, const Faults& faults, const Expectation& expected,
+               bool ends_input) {
   const RecordList input = committed_records(setup.input);
   const DeliveryJudge deliveries(setup.options, input, expected);
   Judge judge{[&](const Ledger& ledger, const Profile& seen) -> Result<Findings> {
@@ -156,8 +158,11 @@ Run run_judged(RunSetup& setup, const Faults& faults, const Expectation& expecte
     return deliveries.judge(*compared, ledger.topics(),
                             is_surplus_aborted(setup.options, setup.input, faults, output, seen));
   }};
-  setup.may_overwrite = deliveries.has_overwrites();
-  if (deliveries.has_overwrites())
+  setup.may_overwrite = deliveries.has_overwrites() || deliveries.needs_snapshot();
+  judge.needs_snapshot = deliveries.needs_snapshot() && !ends_input;
+  if (ends_input)
+    judge.first_to_hide = [](const Ledger&, std::size_t fed) { return fed; };
+  else if (deliveries.has_overwrites())
     judge.first_to_hide = [&](const Ledger& ledger, std::size_t fed) {
       const Result<Output> compared = normalize(setup, ledger.output());
       return compared ? deliveries.first_to_hide(fed, *compared, ledger.topics()) : std::nullopt;
@@ -224,10 +229,12 @@ TrialResult Runner::trial(const Faults& faults, const Knowledge& known,
                        : has_action(faults, Action::kill_at_commit) ? inputs_.trickle
                                                                     : inputs_.burst;
   int effort = 1;
+  bool ends_input = false;
+  bool has_lagged_behind_offsets = false;
   const auto script = [&](RunSetup setup) {
     setup.effort = effort;
     setup.burst_needed = inputs_.burst_needed;
-    return run_judged(setup, faults, is_burst ? known.burst : known.normal);
+    return run_judged(setup, faults, is_burst ? known.burst : known.normal, ends_input);
   };
   TrialResult blank{name_of(faults), faults};
   if (const std::string obstacle = obstacle_on_kafka(faults); kafka_ && !obstacle.empty())
@@ -237,6 +244,14 @@ TrialResult Runner::trial(const Faults& faults, const Knowledge& known,
   std::optional<Verdict> verdict;
   while (!verdict) {
     SavedRun& saved = runs.emplace_back(run_and_save(blank, input, &known.profile, stop, script));
+    // A snapshot lacks what the program writes later or at shutdown, so it convicts nobody.
+    if (const std::optional<Snapshot>& snapshot = saved.run.snapshot;
+        snapshot && saved.run.findings.empty() && !saved.run.problem &&
+        is_wrong(*snapshot, input, known.normal, stop)) {
+      ends_input = true;
+      has_lagged_behind_offsets = snapshot->is_committed;
+      saved = run_and_save(blank, input, &known.profile, stop, script);
+    }
     if (saved.run.ended_after && !saved.run.problem)
       judge_ended_run(saved, input, known.normal, stop);
     if (stop.stop_requested()) return blank;
@@ -255,23 +270,47 @@ TrialResult Runner::trial(const Faults& faults, const Knowledge& known,
     result.warning =
         fmt::format("{} was repeated, because its first attempt could not be judged: {}",
                     result.name, first.problem->text);
+  if (has_lagged_behind_offsets && result.status == Status::passed)
+    result.warning = fmt::format(
+        "in {}, the output was wrong when the program had committed its input, until later input "
+        "came; a repetition without that input was right",
+        result.name);
   return result;
 }
 
 Result<Expectation> Runner::expectation_after(const ShortInput& which, Expectation usual,
                                               const std::stop_token& stop) {
-  {
-    const std::scoped_lock lock(mutex_);
-    if (const auto found = short_runs_.find(which); found != short_runs_.end())
-      return found->second;
-  }
+  std::unique_lock lock(mutex_);
+  ShortRun& known = short_runs_[which];
+  lock.unlock();
+  const std::scoped_lock turn(known.mutex);
+  if (known.result) return *known.result;
   SavedRun saved = fault_free(fmt::format("fault-free-{}-records", which.count),
                               first_records(*which.input, which.count).at(which.arrangement), stop);
-  if (saved.run.problem) return *saved.run.problem;
+  // Another trial may have more luck with the cluster and the commands, but not with the program.
+  if (saved.run.problem && !is_stall(saved.run.ending)) return *saved.run.problem;
+  if (saved.run.problem) return known.result.emplace(*saved.run.problem);
   usual.output = std::move(saved.run.compared);
   usual.topics = std::move(saved.run.topics);
-  const std::scoped_lock lock(mutex_);
-  return short_runs_[which] = std::move(usual);
+  return known.result.emplace(std::move(usual));
+}
+
+// False also if the right output is unknown: records have been set aside, or the fault-free runs
+// of that input fail or differ.
+bool Runner::is_wrong(const Snapshot& snapshot, const Input& input, const Expectation& usual,
+                      const std::stop_token& stop) {
+  const Result<Expectation> expected =
+      expectation_after({&input, snapshot.input_count, 0}, usual, stop);
+  if (!expected) return false;
+  const RecordList records = committed_records(first_records(input, snapshot.input_count).front());
+  const DeliveryJudge deliveries(options_, records, *expected);
+  if (deliveries.count_dead_letters(snapshot.topics) >
+          deliveries.count_dead_letters(expected->topics) ||
+      deliveries.judge(snapshot.compared, snapshot.topics, false).empty())
+    return false;
+  const Result<Expectation> other =
+      expectation_after({&input, snapshot.input_count, 1}, usual, stop);
+  return other && compare(*expected, other->output, false).empty();
 }
 
 // A key without its newest record may be right, as behind a filter. So the output is compared with

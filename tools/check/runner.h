@@ -66,10 +66,16 @@ class Runner {
     std::size_t arrangement = 0;
     auto operator<=>(const ShortInput&) const = default;
   };
+  struct ShortRun {
+    std::mutex mutex;  // trials that need the same run wait for one
+    std::optional<Result<Expectation>> result;
+  };
 
   // Runs the program without faults, unless that has been done. `usual` supplies the comparisons.
   Result<Expectation> expectation_after(const ShortInput& which, Expectation usual,
                                         const std::stop_token& stop);
+  bool is_wrong(const Snapshot& snapshot, const Input& input, const Expectation& usual,
+                const std::stop_token& stop);
   void judge_ended_run(SavedRun& saved, const Input& input, const Expectation& usual,
                        const std::stop_token& stop);
   SavedRun run_and_save(TrialResult result, const Input& input, const Profile* known,
@@ -84,7 +90,7 @@ class Runner {
   std::unique_ptr<KafkaPool> kafka_;      // null without --kafka
   std::mutex mutex_;                      // for these two
   std::map<int, ActiveRun> active_runs_;  // by number
-  std::map<ShortInput, Expectation> short_runs_;
+  std::map<ShortInput, ShortRun> short_runs_;
   std::atomic<int> run_count_ = 0;
   std::atomic<bool> has_class_archive_ = false;
 };

@@ -149,4 +149,10 @@ Unstored state_of_unstored(const Standing& it) {
              : Unstored::may_come;
 }
 
+bool is_snapshot_due(const Standing& it) {
+  return it.are_offsets_complete || !it.known->commits_all_offsets
+             ? is_trial_output_final(it, Damage::none)
+             : state_of_unstored(it) != Unstored::may_come;
+}
+
 }  // namespace fencepost::check

@@ -106,5 +106,7 @@ enum class Unstored {
 };
 // For a record that is missing from the output, and that later input would overwrite.
 Unstored state_of_unstored(const Standing& it);
+// Whether the output so far is worth comparing. A difference costs only a repetition of the trial.
+bool is_snapshot_due(const Standing& it);
 
 }  // namespace fencepost::check

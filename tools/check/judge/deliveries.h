@@ -30,6 +30,11 @@ class DeliveryJudge {
   bool remove_uncertain(const Output& topics, Findings& findings) const;
 
   [[nodiscard]] bool has_overwrites() const { return !overwrites_.is_empty(); }
+  // Whether only a fault-free run of the input so far can show a loss before it is overwritten.
+  // Generated input does not need that, because each of its waves has keys that never recur.
+  [[nodiscard]] bool needs_snapshot() const {
+    return overwrites_.has_untraced() && !options_.records_file.empty();
+  }
   // As Overwrites::first_to_hide().
   [[nodiscard]] std::optional<std::size_t> first_to_hide(std::size_t fed, const Output& compared,
                                                          const Output& topics) const;

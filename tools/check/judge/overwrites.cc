@@ -16,7 +16,13 @@ Overwrites::Overwrites(const Provenance& provenance, const Expectation& expected
     Versions table;
     for (const auto& [key, records] : recurring)
       if (std::ranges::find_if(records, is_shown) == records.end() - 1) table[key] = records;
-    if (!table.empty() && 4 * table.size() >= recurring.size()) tables_[topic] = std::move(table);
+    std::size_t explained = shown.size() - shown.count(nullptr);
+    if (!table.empty() && 4 * table.size() >= recurring.size()) {
+      for (const auto& [key, records] : table) explained += records.size() - 1;
+      tables_[topic] = std::move(table);
+    }
+    const std::size_t rows = topic == observed_topic ? expected.output.at(topic).size() : 0;
+    has_untraced_ |= std::max(explained, rows) < provenance.input().size();
   }
 }
 

@@ -15,6 +15,9 @@ class Overwrites {
   Overwrites(const Provenance& provenance, const Expectation& expected);
 
   [[nodiscard]] bool is_empty() const { return tables_.empty(); }
+  // Whether a table also lacks input records whose successors are unknown: they have no key, or its
+  // rows do not resemble them. An aggregate and a filter look the same.
+  [[nodiscard]] bool has_untraced() const { return has_untraced_; }
   // After the first `fed` input records: the index of the first further one that would overwrite a
   // key whose newest record is neither in the output nor set aside.
   [[nodiscard]] std::optional<std::size_t> first_to_hide(std::size_t fed, const Output& output,
@@ -31,6 +34,7 @@ class Overwrites {
 
   const Provenance& provenance_;
   std::map<std::string, Versions> tables_;  // by output topic: the input of its overwritten keys
+  bool has_untraced_ = false;
 };
 
 }  // namespace fencepost::check

@@ -6,6 +6,7 @@
 #include "tools/check/inject/injector.h"
 #include "tools/check/inject/steering.h"
 #include "tools/check/judge/exchanges.h"
+#include "tools/check/trial/normalization.h"
 
 namespace fencepost::check {
 
@@ -172,6 +173,14 @@ bool await_touched_records(Testbed& bed, const Judge& judge) {
   return true;
 }
 
+std::optional<Snapshot> take_snapshot(Testbed& bed) {
+  if (!bed.wait_until([&] { return is_snapshot_due(bed.standing()); })) return std::nullopt;
+  Result<Output> compared = normalize(bed.setup(), bed.ledger().output());
+  if (!compared) return std::nullopt;
+  return Snapshot{bed.fed().records, bed.ledger().are_offsets_complete(), std::move(*compared),
+                  bed.ledger().topics()};
+}
+
 // Waits for the final output of a trial.
 class Conclusion {
  public:
@@ -267,12 +276,16 @@ Run run_trial(const RunSetup& setup, const Faults& faults, const Judge& judge) {
   bool is_fully_injected = true;
   Faults injected;
   std::optional<std::size_t> ended_after;
+  std::optional<Snapshot> snapshot;
   const auto before_more_input = [&] {
     // A client may raise an ignored error on the next send, so the program gets to commit first.
     if (faults.back().action == Action::error)
       bed.wait_at_most(1s + bed.standing().latency(),
                        [&] { return bed.ledger().are_offsets_complete(); });
-    if (!judge.first_to_hide || await_touched_records(bed, judge)) return;
+    if (!judge.first_to_hide || await_touched_records(bed, judge)) {
+      if (judge.needs_snapshot && bed.waves_left() > 0) snapshot = take_snapshot(bed);
+      return;
+    }
     bed.note(EntryKind::fault, "", "the input ends, because more would overwrite a missing record");
     bed.end_input();
     ended_after = bed.fed().records;
@@ -298,6 +311,7 @@ Run run_trial(const RunSetup& setup, const Faults& faults, const Judge& judge) {
     run.restart_reasons.emplace_back(std::ranges::any_of(injected, is_fatal_error)
                                          ? "it exited at an error that Kafka defines as fatal"
                                          : "it exited");
+  run.snapshot = std::move(snapshot);
   run.injected = std::move(injected);
   run.is_fully_injected = is_fully_injected;
   run.reach = judge_reach(evidence_of(bed), faults);

@@ -7,6 +7,14 @@
 
 namespace fencepost::check {
 
+// The output when the program had got over a trial's faults, before further input.
+struct Snapshot {
+  std::size_t input_count = 0;
+  bool is_committed = false;  // the offsets covered that input
+  Output compared;
+  Output topics;
+};
+
 struct Run {
   Output output;
   Output topics;    // all that have records
@@ -22,6 +30,7 @@ struct Run {
   Reach reach;
   // Set if the input was ended early, after so many records. The run has then not been judged.
   std::optional<std::size_t> ended_after;
+  std::optional<Snapshot> snapshot;
   Ending ending = Ending::caught_up;
   std::string client_defect;           // if it was restarted for one
   std::vector<std::string> log_lines;  // of the program, from the time of the problem
@@ -41,6 +50,7 @@ struct Judge {
   std::function<Result<Findings>(const Ledger&, const Profile&)> findings;
   // As Overwrites::first_to_hide(). Empty if later input hides nothing in this program's output.
   std::function<std::optional<std::size_t>(const Ledger&, std::size_t fed)> first_to_hide = {};
+  bool needs_snapshot = false;
 };
 
 // Both throw std::system_error if sockets or folders cannot be created.
