@@ -82,6 +82,32 @@ TEST_CASE("what a source's pool sends only at its start is no fault point", "[ch
   CHECK(std::ranges::count(profile.exchanges, "SET", &RecurringExchange::name) == 0);
 }
 
+TEST_CASE("an exchange that takes a record only after a failure gets faults behind it", "[check]") {
+  const Profile profile = profile_after({"INSERT-a", "INSERT-a", "INSERT-a"});
+  History history;
+  for (const std::string& name : split_at("INSERT-a ROLLBACK INSERT-failed INSERT-failed", ' ')) {
+    Entry& entry = *history.emplace_back(std::make_shared<Entry>());
+    entry = {.kind = EntryKind::exchange, .dependency = "db", .exchange = name};
+    entry.call = {.protocol = Protocol::postgres, .data = name == "ROLLBACK" ? name : "100001"};
+  }
+  const std::vector<RecurringExchange> revealed =
+      revealed_exchanges(history, {Wave{{{{"in", 0}, {"k", "100001"}}}}}, profile);
+  REQUIRE(revealed.size() == 1);
+  Options options = sink_options({"db=127.0.0.1:5432"}).value();
+  options.is_quick = true;
+  const auto sequels = [&](const char* first) {
+    std::vector<std::string> names;
+    for (const Faults& it :
+         plan_sequels(options, profile, parse_faults(first).value(), revealed[0]))
+      names.push_back(name_of(Faults{it.at(1)}));
+    return join(names, " ");
+  };
+  CHECK(sequels("error=40P01:before:db/INSERT-a") ==
+        "outage:before:db/INSERT-failed kill:before:db/INSERT-failed "
+        "refuse=40P01:before:db/INSERT-failed");
+  CHECK(sequels("disconnect:after:db/INSERT-a").empty());
+}
+
 TEST_CASE("a request without a fault is reported as not tried", "[check]") {
   CheckResult result;
   result.profile = profile_after({"/a /b", "/a /b /rare", "/a /b"});

@@ -311,6 +311,14 @@ def long_refused_dead_letters():
     assert [it["name"].partition("+")[2] for it in failed] == ["refuse=TOPIC_AUTHORIZATION_FAILED:before:Produce/parked"], failed
 
 
+def long_refused_call_that_sets_aside():
+    both = "; " + HTTP_GET + " http://{api}/inbox/{run}/charge | awk NF"
+    options = "--quick --hold 5s --compare at-least-once --only 'error=500*'"
+    assert causes(api_service("inbox", options, 0, both)) == ["passed"] * 4
+    failed = [it["name"] for it in api_service("inbox ignores-errors", options, 1, both)["trials"] if it["status"] == "violation"]
+    assert "error=500:before:api/POST-/orders+refuse=500:before:api/POST-/inbox" in failed, failed
+
+
 def long_inputs_apart():
     assert "lost" in design("two-inputs", "--input more --only kill:after:OffsetCommit", 1)["summary"]
 

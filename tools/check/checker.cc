@@ -241,17 +241,20 @@ class Checker {
              result_.count(Status::inconclusive) >= inconclusive_trials_max));
   }
 
-  // The first trial to reveal a topic leads the way to it. Its sequels may last, so they go first.
+  // The first trial to reveal a path leads the way to it. Its sequels may last, so they go first.
   void queue_sequels(const TrialResult& trial) {
-    for (const std::string& topic : trial.written_topics) {
-      if (revealed_topics_.contains(topic)) continue;
-      for (const Faults& faults : plan_sequels(options_, known_.profile, trial.faults, topic)) {
-        revealed_topics_.insert(topic);
+    const auto queue = [this](const Point& path, const std::vector<Faults>& sequels) {
+      if (sequels.empty() || !revealed_paths_.insert(name_of(path)).second) return;
+      for (const Faults& faults : sequels) {
         if (std::ranges::count(result_.trials, faults, &TrialResult::faults) > 0) continue;
         queue_.push_front(result_.trials.size());
         result_.trials.push_back({name_of(faults), faults});
       }
-    }
+    };
+    for (const std::string& topic : trial.written_topics)
+      queue({.topic = topic}, plan_sequels(options_, known_.profile, trial.faults, topic));
+    for (const RecurringExchange& it : trial.revealed_exchanges)
+      queue(point_at(it, Phase::before), plan_sequels(options_, known_.profile, trial.faults, it));
   }
 
   void start_trial(std::size_t index) {
@@ -444,7 +447,7 @@ class Checker {
   bool is_input_scaled_ = false;
   std::optional<TimeEstimate> estimate_;  // while the planned trials run
   std::deque<std::size_t> queue_;         // of those that have yet to start
-  std::set<std::string> revealed_topics_;
+  std::set<std::string> revealed_paths_;
   std::map<std::size_t, RunningTrial> running_;  // by index in result_.trials
   std::chrono::steady_clock::time_point started_at_ = std::chrono::steady_clock::now();
   JobPool pool_;

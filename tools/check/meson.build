@@ -61,6 +61,7 @@ command_parts_sources += files(
   'plan/plan.cc',
   'plan/record_lines.cc',
   'plan/selection.cc',
+  'plan/sequels.cc',
   'program/deployment.cc',
   'program/java_options.cc',
   'program/log_excerpt.cc',

@@ -18,6 +18,7 @@ struct TrialResult {
   Faults injected = {};
   Reach reach = {};
   std::set<std::string> written_topics = {};
+  std::vector<RecurringExchange> revealed_exchanges = {};
   std::set<std::string> contested_ids = {};
   std::size_t dead_letters = 0;
   std::string warning = {};  // about what disturbed an attempt

@@ -345,6 +345,7 @@ TrialResult Runner::explain(const SavedRun& saved, Status status, const Profile&
   result.injected = run.injected;
   result.dead_letters = run.dead_letters;
   result.written_topics = run.profile.written_topics;
+  result.revealed_exchanges = run.revealed_exchanges;
   result.contested_ids = run.profile.contested_ids;
   result.reach = run.reach;
   if (status == Status::passed || (status == Status::not_reached && !run.problem)) return result;

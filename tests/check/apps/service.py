@@ -5,6 +5,7 @@ It posts each record to the dependency `api` if there is one, and else copies it
 
 chain           passes records through topic `mid`
 filter          leaves out the values that 7 divides
+inbox           posts a record to /inbox after a failed call
 late-body       sends the body of a call 5 ms after its headers
 retry, parked   moves a record to that topic after a failed call; it reads `retry` 6 seconds later
 schema          only looks up a schema in `api`, once, and copies records to `out`
@@ -19,7 +20,7 @@ any-status      takes every response for a success
 drops-batch     goes on to the next batch after a failed call, without a commit
 drops-buffer    commits its position at a rebalance or shutdown, without the waiting records
 gives-up        skips a record after three failed calls, or a batch after three failed sends
-ignores-errors  does not look at the results of its sends
+ignores-errors  does not look at the results of its sends, or of its calls to /inbox
 impatient       commits after a flush that has timed out
 new-key         retries its charge with a new idempotency key
 quits-early     stops retrying or waiting at SIGTERM, and commits
@@ -60,14 +61,14 @@ def late(body):
     yield body
 
 
-def post(step, record, is_retry):
+def post(step, record, is_retry, resource="orders"):
     headers = {"Idempotency-Key": uuid.uuid4().hex if is_retry and "new-key" in TRAITS else record.value()}
     headers |= {"Expect": "100-continue"} if "steps" in TRAITS else {}
     headers["Content-Length"] = len(record.value())
     body = late(record.value()) if "late-body" in TRAITS else record.value()
     api = http.client.HTTPConnection(os.environ["FENCEPOST_API"])
     try:
-        api.request("POST", f"/orders/{os.environ['FENCEPOST_RUN']}/{step}", body, headers)
+        api.request("POST", f"/{resource}/{os.environ['FENCEPOST_RUN']}/{step}", body, headers)
         status = api.getresponse().status
         return status == 200 or "any-status" in TRAITS or ("skips-4xx" in TRAITS and status < 429)
     except (OSError, http.client.HTTPException):
@@ -95,6 +96,8 @@ def handle(record):
     for step in ["validate", "price", "reserve", "charge", "confirm"] if "steps" in TRAITS else ["charge"]:
         for attempt in attempts():
             if post(step, record, attempt > 0):
+                break
+            if "inbox" in TRAITS and (post(step, record, False, "inbox") or "ignores-errors" in TRAITS):
                 break
             if topics := TRAITS & {"retry", "parked"}:
                 return topics.pop()

@@ -52,7 +52,8 @@ Injection inject(Testbed& testbed, const Faults& trial, std::size_t index,
     second.prepare_rebalance();
   else if (it.is_busy)
     make_busy(testbed, trap);
-  if (fault.point) it.held = trap.spring(fault);
+  const bool is_due = index > 0 && leads_to(trial[index - 1], fault, *testbed.setup().known);
+  if (fault.point) it.held = trap.spring(fault, is_due && !it.point.dependency.empty());
   const Injection injection = !fault.point || it.held ? strike_now(it) : Injection::none;
   testbed.set_flow(false);
   testbed.set_hold({});

@@ -47,17 +47,17 @@ bool Trap::holds(const SharedEntry& entry, Phase phase) {
   return entry == held_ || is_stalling_;
 }
 
-SharedEntry Trap::spring(const Fault& fault) {
+SharedEntry Trap::spring(const Fault& fault, bool is_due) {
   const RunSetup& setup = bed_.setup();
   aim_ = Aim(fault, setup.options, *setup.known);
   const Testbed::Condition is_held = [this] { return held_ != nullptr; };
   for (int round = 0; !held_ && aim_.has_round(round, bed_.waves_left()); ++round) {
     // Topics that got their records in lockstep would fill and flush their buffers together.
     const Duration lag = half_wait(bed_);
-    if (round == 0 && needs_distinct_keys(bed_, fault))
+    if (round == 0 && !is_due && needs_distinct_keys(bed_, fault))
       bed_.feed_records(count_until_key_recurs(setup.input.at(bed_.fed().waves)), WaveMode::plain,
                         lag, is_held);
-    else if (round > 0 || !strikes_at_startup(fault))
+    else if (round > 0 || !(is_due || strikes_at_startup(fault)))
       bed_.feed_spare_wave(lag, is_held);
     bed_.wait_until([&] { return held_ || aim_.has_missed(bed_.standing(), setup.effort); });
   }

@@ -13,8 +13,9 @@ class Trap {
  public:
   explicit Trap(Testbed& testbed) : bed_(testbed) {}
 
-  // Feeds spare input until the request comes. Null if it never does.
-  SharedEntry spring(const Fault& fault);
+  // Feeds spare input until the request comes. Null if it never does. `is_due`: an earlier fault
+  // has brought it about, so it needs no input at first.
+  SharedEntry spring(const Fault& fault, bool is_due = false);
   // Feeds one spare wave, and returns once a Fetch response with records has gone to the program.
   void deliver_wave(Duration patience);
   // Null after release().

@@ -175,4 +175,23 @@ void learn_exchanges(const History& history, const Input& input, Profile& profil
   for (const SharedEntry& entry : early) add_lookup(*entry, profile);
 }
 
+std::vector<RecurringExchange> revealed_exchanges(const History& history, const Input& input,
+                                                  const Profile& fault_free) {
+  History unknown;
+  for (const SharedEntry& it : history)
+    if (it->kind == EntryKind::exchange && is_readable_exchange(it->exchange) &&
+        !fault_free.seen_exchanges.contains({it->dependency, it->exchange}))
+      unknown.push_back(it);
+  std::vector<RecurringExchange> revealed;
+  if (unknown.empty()) return revealed;
+  const RecordList records = committed_records(input);
+  const Provenance provenance(records);
+  std::set<std::pair<std::string, std::string>> names;
+  for (const SharedEntry& it : unknown)
+    if (!provenance.sources_in(it->call.data).empty() &&
+        names.emplace(it->dependency, it->exchange).second)
+      revealed.push_back({it->dependency, it->exchange, 1, it->call.protocol});
+  return revealed;
+}
+
 }  // namespace fencepost::check

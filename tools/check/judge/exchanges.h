@@ -12,4 +12,8 @@ namespace fencepost::check {
 // second wave, and does not recur.
 void learn_exchanges(const History& history, const Input& input, Profile& profile);
 
+// The named exchanges of a trial that carry an input record, and that the fault-free run lacks.
+std::vector<RecurringExchange> revealed_exchanges(const History& history, const Input& input,
+                                                  const Profile& fault_free);
+
 }  // namespace fencepost::check

@@ -158,8 +158,7 @@ bool Scene::has_committed_past() const {
 bool Scene::has_led_to_next() const {
   const std::optional<Scene> following = next();
   const Entry* write = following ? following->target() : nullptr;
-  return write != nullptr && completion() != nullptr && write->is(ApiKey::produce) &&
-         write->issued_at() <= completion()->at &&
+  return write != nullptr && completion() != nullptr && write->issued_at() <= completion()->at &&
          leads_to(fault_, following->fault(), run_->fault_free);
 }
 

@@ -69,7 +69,7 @@ class Scene {
   // Whether committed offsets, by the end of the fault, cover the input that was fetched by its
   // start.
   [[nodiscard]] bool has_committed_past() const;
-  // Whether the fault ended because the program wrote to another topic, where the next one strikes.
+  // Whether the fault ended because the program wrote elsewhere, where the next one strikes.
   [[nodiscard]] bool has_led_to_next() const;
   // The first request from which the struck process learns of a rebalance; null if there is none.
   [[nodiscard]] const Entry* rebalance_notice() const;

@@ -206,8 +206,11 @@ bool strikes_at_lookup(const Fault& fault, const Profile& profile) {
 
 bool leads_to(const Fault& first, const Fault& next, const Profile& profile) {
   const Point point = next.point.value_or(Point());
-  return has_trait(first.action, Trait::fails_attempt) && point.api == ApiKey::produce &&
-         !point.topic.empty() && !profile.written_topics.contains(point.topic);
+  if (!has_trait(first.action, Trait::fails_attempt)) return false;
+  if (!point.exchange.empty())
+    return !profile.seen_exchanges.contains({point.dependency, point.exchange});
+  return point.api == ApiKey::produce && !point.topic.empty() &&
+         !profile.written_topics.contains(point.topic);
 }
 
 bool is_dependency_name(std::string_view name) {

@@ -62,7 +62,7 @@ bool strikes_at_startup(const Fault& fault);
 // The same for an exchange with a dependency.
 bool strikes_at_lookup(const Fault& fault, const Profile& profile);
 
-// Whether `next` strikes at a write that only the failures of `first` bring about.
+// Whether `next` strikes at a write or an exchange that only the failures of `first` bring about.
 bool leads_to(const Fault& first, const Fault& next, const Profile& profile);
 
 // Lower-case letters, digits, "_" and "-", from a letter on, and not the name of a request.

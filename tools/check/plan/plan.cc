@@ -398,28 +398,6 @@ std::vector<Faults> plan_trials(const Options& options, const Profile& profile) 
   return trials;
 }
 
-// A topic that is neither judged nor read cannot change the verdict. Neither can a write that
-// follows a failure after the work was stored.
-std::vector<Faults> plan_sequels(const Options& options, const Profile& profile,
-                                 const Faults& revealing, const std::string& topic) {
-  std::vector<std::string> names{"refuse=TOPIC_AUTHORIZATION_FAILED:before", "kill:before"};
-  if (!options.is_quick)
-    names.insert(names.end(), {"refuse=NOT_ENOUGH_REPLICAS:before", "kill:after",
-                               "disconnect:after", "failing-restart:before"});
-  std::vector<Faults> trials;
-  if (revealing.size() != 1 || revealing.front().point.value_or(Point()).phase == Phase::after ||
-      !(options.is_dead_letter(topic) || options.is_output(topic) ||
-        profile.read_topics.contains(topic)))
-    return trials;
-  const std::string request = ":Produce/" + topic;
-  for (const std::string& name : names)
-    if (const Result<Faults> next = parse_faults(name + request);
-        next && leads_to(revealing.front(), next->front(), profile))
-      trials.push_back({revealing.front(), next->front()});
-  keep_selected(options, trials);
-  return trials;
-}
-
 std::map<std::string, std::vector<Faults>> unselected_trials(const Options& options,
                                                              const Profile& profile) {
   std::map<std::string, std::vector<Faults>> unselected;

@@ -16,6 +16,9 @@ std::vector<Faults> plan_trials(const Options& options, const Profile& profile);
 // with these faults. Each repeats them, and then strikes at that write.
 std::vector<Faults> plan_sequels(const Options& options, const Profile& profile,
                                  const Faults& revealing, const std::string& topic);
+// The same for an exchange with a dependency, such as a write to a table of failed records.
+std::vector<Faults> plan_sequels(const Options& options, const Profile& profile,
+                                 const Faults& revealing, const RecurringExchange& exchange);
 
 // The other trials of a full check, by the option that leaves them out.
 std::map<std::string, std::vector<Faults>> unselected_trials(const Options& options,

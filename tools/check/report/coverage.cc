@@ -41,7 +41,7 @@ Sentences proved(const CheckResult& result) {
 
 Sentences held_faults(const CheckResult& result) {
   constexpr std::array endings{"the limit", "the program committed", "the program exited",
-                               "the program wrote to another topic"};
+                               "the program wrote elsewhere"};
   Sentences lines;
   bool has_met_limit = false;
   for (const TrialResult& it : result.trials) {

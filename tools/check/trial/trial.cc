@@ -315,6 +315,7 @@ Run run_trial(const RunSetup& setup, const Faults& faults, const Judge& judge) {
   run.injected = std::move(injected);
   run.is_fully_injected = is_fully_injected;
   run.reach = judge_reach(evidence_of(bed), faults);
+  run.revealed_exchanges = revealed_exchanges(run.history, setup.input, *setup.known);
   return run;
 }
 

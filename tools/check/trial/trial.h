@@ -28,6 +28,7 @@ struct Run {
   Faults injected;
   bool is_fully_injected = true;
   Reach reach;
+  std::vector<RecurringExchange> revealed_exchanges;
   // Set if the input was ended early, after so many records. The run has then not been judged.
   std::optional<std::size_t> ended_after;
   std::optional<Snapshot> snapshot;
