@@ -48,7 +48,7 @@ inline constexpr Postcondition aborted_input_fetched{
     shows::aborted_input};
 inline constexpr Postcondition retries_outlasted{
     "retries-outlasted",
-    "the program's attempts failed until it committed past the record, sent it to another topic or "
+    "the program's attempts failed until it committed past the record, sent it elsewhere or "
     "exited, or --hold ran out",
     shows::outlasted_retries};
 inline constexpr Postcondition open_transaction_met{
