@@ -38,6 +38,10 @@ class ScriptedRun {
                                         : Harm::reordered;
     findings_ = {{harm, {{has("row") ? observed_topic : "out", 0}, payload_}}};
     if (has("rejected")) findings_[0].record = {};
+    if (has("stale")) {
+      topics_["in"].push_back({{"in", 0}, {"k", "100000"}, 0, 4});
+      findings_[0].overtaken = std::exchange(findings_[0].record.payload, {{}, "k 100000"});
+    }
     if (has("parked")) findings_[0].found_in = {"parked"};
     for (const std::string& step : split_at(script, ',')) add_step(trimmed(step));
   }
@@ -80,7 +84,9 @@ class ScriptedRun {
     entry.dependency = "db";
     entry.exchange = has("sql") ? words_[1] : has("get") ? "GET-/a" : "POST-/a";
     entry.call = {.protocol = has("sql") ? Protocol::postgres : Protocol::http,
-                  .data = has("other") ? "100002" : "100001",
+                  .data = has("other")   ? "100002"
+                          : has("older") ? "100000"
+                                         : "100001",
                   .effect = has("refused") ? Effect::refused
                             : has("open")  ? Effect::uncommitted
                                            : Effect::done};
@@ -208,6 +214,8 @@ const std::initializer_list<RuleExample> rule_examples = {
      "fetch, sql INSERT-a[| open], sql INSERT-b unsent, A2 fetch, sql INSERT-a, commit"},
     {"skipped-on-redelivery", "lost",
      "fetch, write txn gone, A2 fetch, [|write txn refused, ]offsets, end"},
+    {"stale-write", "wrong row stale", "fetch, B1 fetch, call, A1 call older[| refused]"},
+    {"stale-write", "wrong row stale", "fetch, call, call older, [|call, ]commit"},
     {"source-resends", "twice source", "write[| refused], A2 write"},
     {"response-lost", "twice row", "fetch, call [unanswered|unsent], call, commit"},
     {"send-repeated", "twice", "fetch, write unanswered, [|A2 fetch, ]write"},

@@ -64,6 +64,9 @@ std::vector<StoryStep> steps_of(const Journey& it) {
                     sent.is_presumed ? payload_text(sent.record.payload) : "it",
                     sent.is_call() ? "in" : "to", sent.target, fate_text(sent)),
         {sent.entry, sent.transaction.offsets, sent.transaction.end});
+  if (const std::optional<Handoff>& stale = it.stale_write)
+    add(fmt::format("sent an older record of its key in {}: {}", stale->target, fate_text(*stale)),
+        {stale->entry});
   if (it.commit && it.commit->finishes_records())
     add(it.commit->outcome_for(it.record.partition, it.record.offset) ==
                 protocol::AcknowledgeType::accept

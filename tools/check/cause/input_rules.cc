@@ -150,4 +150,13 @@ Cause rules::reordered(const Journey& it) {
                      : "Hold back the later records of a key until the retry has succeeded.")};
 }
 
+Cause rules::stale_write(const Journey& it) {
+  if (!it.stale_write) return std::nullopt;
+  return Explanation{fmt::format(
+      "After the record was stored, {} sent an older record of its key in {}, and the row went "
+      "back to that one. A retry, a redelivery or an instance that has lost its partition can do "
+      "this. Store a version or offset with the row, and let the write refuse a lower one.",
+      it.stale_write->entry->process, it.stale_write->target)};
+}
+
 }  // namespace fencepost::check

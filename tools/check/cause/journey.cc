@@ -50,6 +50,9 @@ class Tracer {
       if (it.is_call()) in_calls.insert(it.sources.begin(), it.sources.end());
     are_calls_visible_ =
         2 * (in_calls.size() + run.findings.size()) > input_.size() && !in_calls.empty();
+    for (const Finding& it : run.findings)
+      if (concerns_row(it) && (it.harm == Harm::wrong_value || it.harm == Harm::unexpected))
+        in_wrong_rows_.insert(provenance_.source_of(it.record.payload).record);
   }
 
   [[nodiscard]] std::vector<Journey> journeys() const {
@@ -265,6 +268,25 @@ class Tracer {
             !run_.fault_free.written_topics.contains(it.target));
   }
 
+  [[nodiscard]] std::optional<Handoff> stale_write_over(const TopicRecord* source) const {
+    const auto is_stale = [&](const TopicRecord* it) {
+      return in_wrong_rows_.contains(it) && it->payload.key &&
+             it->payload.key == source->payload.key && it->partition == source->partition &&
+             it->offset < source->offset;
+    };
+    std::map<std::string, const Handoff*> followers;  // by each target that has got the source
+    for (const Handoff& it : handoffs_.all) {
+      if (!it.is_call() || !it.took_effect() || is_safe_request(it.entry->exchange)) continue;
+      if (it.sources.contains(source))
+        followers[it.target] = nullptr;
+      else if (followers.contains(it.target) && std::ranges::any_of(it.sources, is_stale))
+        followers[it.target] = &it;
+    }
+    for (const auto& [target, follower] : followers)
+      if (follower != nullptr) return *follower;
+    return std::nullopt;
+  }
+
   [[nodiscard]] Journey journey_of(const Finding& finding, Symptom symptom,
                                    const TopicRecord* source, bool is_certain) const {
     Journey journey{
@@ -275,6 +297,7 @@ class Tracer {
       if (symptom != Symptom::reordered) choose_stage(journey, source);
       add_fetches_and_commit(journey);
       journey.dirty_fetch = dirty_fetch_of(journey, source);
+      if (is_certain && concerns_row(finding)) journey.stale_write = stale_write_over(source);
     }
     if (symptom == Symptom::changed) {
       journey.are_counts_right = are_counts_right_ && !journey.is_outside_kafka();
@@ -305,6 +328,7 @@ class Tracer {
   Handoffs handoffs_;
   bool are_counts_right_;
   bool are_calls_visible_ = false;
+  std::set<const TopicRecord*> in_wrong_rows_;
 };
 
 }  // namespace

@@ -41,6 +41,8 @@ struct Journey {
   std::vector<Handoff> nearby_failures = {};
   SharedEntry commit = {};       // the first that passed it
   SharedEntry dirty_fetch = {};  // it delivered a copy that the previous stage had aborted
+  // The call that put an older record of its key in its place, which a row still shows.
+  std::optional<Handoff> stale_write = {};
   // For a changed value.
   bool are_counts_right = false;       // every key has as many results as it has input records
   std::vector<Restore> restores = {};  // of its key

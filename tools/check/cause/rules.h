@@ -31,6 +31,7 @@ Cause starts_at_latest(const Journey& it);
 Cause offset_gaps(const Journey& it);
 Cause offset_off_by_one(const Journey& it);
 Cause reordered(const Journey& it);
+Cause stale_write(const Journey& it);
 
 // state_rules.cc
 Cause lookup_failed(const Journey& it);
@@ -117,6 +118,7 @@ inline constexpr auto cause_rules = std::to_array<CauseRule>({
     {"lookup-failed", "", rules::lookup_failed},
     {"separate-writes", "11-crash-in-a-commit", rules::separate_writes},
     {"skipped-on-redelivery", "11-crash-in-a-commit", rules::skipped_on_redelivery},
+    {"stale-write", "02-two-owners", rules::stale_write},
     {"source-resends", "11-crash-in-a-commit", rules::source_resends},
     {"response-lost", "11-crash-in-a-commit", rules::response_lost},
     {"send-repeated", "07-late-produce", rules::send_repeated},
