@@ -144,6 +144,17 @@ TEST_CASE("a replay finds its request after a fix has renamed it", "[check]") {
   CHECK(replayed("db/INCRBY", "EVALSHA") == "db/EVALSHA");
   CHECK(replayed("db/insert-a", "find-b update-a update-b") == "db/update-a");
   CHECK(replayed("db/INSERT-c", "INSERT-a COMMIT") == "db/INSERT-c");
+  CHECK(replayed("db/MULTI,SADD,EXEC", "GET EVALSHA") == "db/EVALSHA");
+  CHECK(replayed("db/INSERT-c", "CALL CALL CALL CALL") == "db/CALL");
+}
+
+TEST_CASE("a request that is named behind another fault stays as it is", "[check]") {
+  const Profile profile = profile_after({"INSERT-a", "INSERT-a", "INSERT-a"});
+  const auto moved = [&](const char* name) {
+    return name_of(at_successors(parse_faults(name).value(), profile));
+  };
+  CHECK(moved("kill+outage:before:db/SELECT-a") == "kill+outage:before:db/SELECT-a");
+  CHECK(moved("cold+outage:before:db/UPDATE-a") == "cold+outage:before:db/INSERT-a");
 }
 
 TEST_CASE("each instance gets its own port, unless a dependency has that name", "[check]") {

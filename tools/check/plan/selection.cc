@@ -48,20 +48,29 @@ const RecurringExchange* successor_of(const Fault& fault, const Point& point,
       std::ranges::max(candidates, {}, [&](const RecurringExchange* it) {
         return std::pair(likeness(point.exchange, it->name), it->occurrence == point.occurrence);
       });
-  return likeness(point.exchange, best->name) > 0 ? best : nullptr;
+  if (likeness(point.exchange, best->name) > 0) return best;
+  // The fix has replaced the statement, as with a script. One with a table or path of its own may
+  // only be rare, unless the program has a single request for its work.
+  const std::string& last = candidates.back()->name;
+  const bool has_rival = std::ranges::any_of(profile.exchanges, [&](const RecurringExchange& it) {
+    return it.dependency == point.dependency && it.name != last;
+  });
+  if (has_rival && point.exchange.find('-') != std::string::npos) return nullptr;
+  return *std::ranges::find(candidates, last, &RecurringExchange::name);
 }
 
 }  // namespace
 
-// After a failed attempt, the program may send what no fault-free run shows.
+// After a fault, the program may send what no fault-free run shows, as when it restores its state.
 Faults at_successors(Faults faults, const Profile& profile) {
+  bool is_disturbed = false;
   for (Fault& fault : faults) {
     const Point point = fault.point.value_or(Point());
-    if (!point.exchange.empty() &&
+    if (!point.exchange.empty() && !(is_disturbed && is_readable_exchange(point.exchange)) &&
         !profile.seen_exchanges.contains({point.dependency, point.exchange}))
       if (const RecurringExchange* successor = successor_of(fault, point, profile))
         fault.point = point_at(*successor, point.phase);
-    if (has_trait(fault.action, Trait::fails_attempt)) break;
+    is_disturbed |= !has_trait(fault.action, Trait::opens_trial);
   }
   return faults;
 }
