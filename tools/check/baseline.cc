@@ -113,6 +113,7 @@ Result<void> learn_expectations(const Options& options, const Inputs& inputs,
   known.normal.topics = runs[known.profile.starts_at_log_end ? 1 : 0].run.topics;
   const RecordList input = committed_records(inputs.normal);
   const DeliveryJudge deliveries(options, input, known.normal);
+  known.profile.may_overwrite = deliveries.has_overwrites() || deliveries.needs_snapshot();
   baseline.dead_letters = deliveries.count_dead_letters(known.normal.topics);
   if (options.is_ordered && learnable.contains(observed_topic) &&
       !deliveries.can_trace(learnable.at(observed_topic)))

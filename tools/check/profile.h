@@ -40,6 +40,7 @@ struct Profile {
   std::vector<RecurringExchange> unaimed_exchanges;  // too rare or too many to get faults
   bool works_in_rounds = false;  // a source that turns to a dependency between two of its writes
   bool changes_observed_state = false;
+  bool may_overwrite = false;  // in its output, a later record can hide the loss of an earlier one
   bool has_port_conflict = false;
   bool runs_on_jvm = false;
   bool commits_without_generation = false;

@@ -146,7 +146,7 @@ void count_dead_letters(const DeliveryJudge& deliveries, Run& run) {
 }
 
 // With `ends_input`, no record follows once the program has finished those of the faults.
-Run run_judged(RunSetup& setup, const Faults& faults, const Expectation& expected,
+Run run_judged(const RunSetup& setup, const Faults& faults, const Expectation& expected,
                bool ends_input) {
   const RecordList input = committed_records(setup.input);
   const DeliveryJudge deliveries(setup.options, input, expected);
@@ -158,7 +158,6 @@ Run run_judged(RunSetup& setup, const Faults& faults, const Expectation& expecte
     return deliveries.judge(*compared, ledger.topics(),
                             is_surplus_aborted(setup.options, setup.input, faults, output, seen));
   }};
-  setup.may_overwrite = deliveries.has_overwrites() || deliveries.needs_snapshot();
   judge.needs_snapshot = deliveries.needs_snapshot() && !ends_input;
   if (ends_input)
     judge.first_to_hide = [](const Ledger&, std::size_t fed) { return fed; };

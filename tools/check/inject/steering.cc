@@ -35,7 +35,7 @@ Duration half_wait(const Testbed& bed) {
 bool needs_distinct_keys(const Testbed& bed, const Fault& fault) {
   const Point point = fault.point.value_or(Point());
   const bool can_split = bed.fed().waves >= 2 && bed.fed().taken == 0 && bed.waves_left() > 1;
-  return bed.setup().may_overwrite && can_split && !point.dependency.empty() &&
+  return bed.setup().known->may_overwrite && can_split && !point.dependency.empty() &&
          (fault.action != Action::disconnect || point.phase == Phase::after);
 }
 

@@ -115,6 +115,8 @@ class Planner {
       for (const RecurringExchange& it : chosen) add_at(it, action, Phase::after);
     }
     add_at(chosen.front(), Action::slow_kill, Phase::before);
+    // The input during that stall would overwrite what the kill has lost.
+    if (profile_.may_overwrite) add_at(chosen.front(), Action::kill, Phase::before);
     add_at(chosen.front(), Action::disconnect, Phase::before);
     add_at(chosen.back(), Action::disconnect, Phase::before);
     add_at(chosen.front(), Action::freeze, Phase::after);

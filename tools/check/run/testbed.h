@@ -26,7 +26,6 @@ struct RunSetup {
   KafkaLease* kafka = nullptr;  // null: the cluster is simulated
   int effort = 1;               // 2 after an attempt that has missed a postcondition
   std::size_t burst_needed = 0;
-  bool may_overwrite = false;  // a later record can hide the loss of an earlier one
   std::atomic<const char*>* awaited = nullptr;  // gets awaited_event(), for another thread
 };
 

@@ -141,9 +141,12 @@ void warm_up(Testbed& bed, const Faults& faults) {
   // These faults are timed from the start of a cycle, so the last one must be over.
   const bool needs_idle_program =
       first.action == Action::busy || !first.point.value_or(Point()).dependency.empty();
-  if (needs_idle_program && setup.known->commits_promptly())
-    bed.wait_at_most(auto_commit_wait + 2 * setup.known->wave_time,
-                     [&] { return bed.ledger().are_offsets_complete(); });
+  const auto is_done = [&] { return bed.ledger().are_offsets_complete(); };
+  // A program that only seems settled would get the fault at records which have successors.
+  if (needs_idle_program && setup.known->may_overwrite && setup.known->commits_all_offsets)
+    bed.wait_at_most(bed.standing().timeout() / 2, is_done);
+  else if (needs_idle_program && setup.known->commits_promptly())
+    bed.wait_at_most(auto_commit_wait + 2 * setup.known->wave_time, is_done);
 }
 
 // Holds back the input that would overwrite a record which is neither stored nor set aside yet.
