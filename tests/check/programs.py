@@ -11,9 +11,11 @@ import os
 import re
 import shlex
 import socket
+import socketserver
 import subprocess
 import sys
 import tempfile
+import threading
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -236,6 +238,23 @@ def long_slow_handler():
 
 def long_slow_outbox():
     assert store("slow-outbox", "--only disconnect:after:Produce", 0)["outputs"]["out"]["records"] == 30
+
+
+def long_outbox_behind_lock():
+    locks = {}
+
+    class Lock(socketserver.StreamRequestHandler):
+        def handle(self):
+            with contextlib.suppress(OSError), locks.setdefault(self.rfile.readline(), threading.Lock()):
+                self.wfile.write(b"+")
+                self.rfile.read()
+
+    with socketserver.ThreadingTCPServer(("127.0.0.1", 0), Lock) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        options = f"--dependency lock=127.0.0.1:{server.server_address[1]} --compare at-least-once --hold 20s"
+        [trial] = store("locking-outbox", f"{options} --only freeze:before:Produce@2", 0)["trials"]
+        server.shutdown()
+    assert trial["reached"] == ["zombie-resumed"], trial
 
 
 def long_correct_services():

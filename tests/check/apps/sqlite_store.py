@@ -9,9 +9,12 @@ append          wrong: a crash before the OffsetCommit repeats rows
 commit-first    wrong: a crash after the OffsetCommit loses rows
 outbox          at-least-once: publishes the table `pending` to topic `out`
 slow-outbox     the same, with 10 seconds between two batches
+locking-outbox  the same, while it holds the lock of the dependency `lock`
 """
 
+import contextlib
 import os
+import socket
 import sqlite3
 import sys
 import time
@@ -36,18 +39,27 @@ def dump():
         print(line)
 
 
+@contextlib.contextmanager
+def server_lock():
+    with socket.create_connection((os.environ["FENCEPOST_LOCK_HOST"], int(os.environ["FENCEPOST_LOCK_PORT"]))) as connection:
+        connection.sendall(os.environ["FENCEPOST_RUN"].encode() + b"\n")
+        connection.recv(1)
+        yield
+
+
 def publish():
     from confluent_kafka import Producer
 
     producer = Producer({"bootstrap.servers": os.environ["BOOTSTRAP_SERVERS"], "enable.idempotence": True})
     producer.list_topics("out", 60)
     while True:
-        rows = DATABASE.execute("select number from pending order by 1 limit 6").fetchall()
-        for [number] in rows:
-            producer.produce("out", str(number), "events", on_delivery=lambda error, _: error and os._exit(1))
-        producer.flush()
-        with DATABASE:
-            DATABASE.executemany("delete from pending where number = ?", rows)
+        with server_lock() if MODE == "locking-outbox" else contextlib.nullcontext():
+            rows = DATABASE.execute("select number from pending order by 1 limit 6").fetchall()
+            for [number] in rows:
+                producer.produce("out", str(number), "events", on_delivery=lambda error, _: error and os._exit(1))
+            producer.flush()
+            with DATABASE:
+                DATABASE.executemany("delete from pending where number = ?", rows)
         time.sleep(10 if MODE == "slow-outbox" else 0.05 if rows else 0.5)
 
 
@@ -92,4 +104,4 @@ def consume():
                 consumer.commit(asynchronous=False)
 
 
-{"create": create, "dump": dump, "outbox": publish, "slow-outbox": publish}.get(MODE, consume)()
+{"create": create, "dump": dump}.get(MODE, publish if MODE.endswith("outbox") else consume)()

@@ -80,6 +80,12 @@ bool DependencyGateway::respond_with_error(const SharedEntry& entry, const Depen
   return true;
 }
 
+bool DependencyGateway::is_waiting(Slot slot) const {
+  return std::ranges::any_of(links_, [slot](const auto& it) {
+    return it.second.slot == slot && it.second.stage == Stage::in_server;
+  });
+}
+
 void DependencyGateway::close_if(const std::function<bool(const Link&)>& is_chosen) {
   std::erase_if(links_, [&](const auto& numbered) {
     const Link& link = numbered.second;

@@ -36,6 +36,8 @@ class DependencyGateway {
   void disconnect(const SharedEntry& entry);
   // Makes a held exchange end in that error. False if it cannot have it.
   bool respond_with_error(const SharedEntry& entry, const DependencyError& error);
+  // Whether a server has yet to respond to a request of that instance.
+  [[nodiscard]] bool is_waiting(Slot slot) const;
   // Passes on all that is not held. Call it after the executor has run.
   void pump();
 

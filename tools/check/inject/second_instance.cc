@@ -74,8 +74,12 @@ bool SecondInstance::rebalance(bool is_busy) {
   return rebalance_.has_join_waiting;
 }
 
-// A successor that waits for a lock of the frozen instance has fetched its input too.
+// A successor that waits for a lock of the frozen instance has fetched its input too, or is as
+// quiet as a source without work.
 bool SecondInstance::has_taken_over() {
+  if (bed_.setup().options.is_source() && bed_.view(Slot::b).writes == 0 &&
+      bed_.gateway().dependencies().is_waiting(Slot::b))
+    return false;
   return bed_.standing().is_settled() &&
          (!must_successor_commit(evidence_of(bed_)) || bed_.ledger().are_offsets_complete());
 }
