@@ -129,6 +129,20 @@ TEST_CASE("a snapshot waits for the offsets, or for as long as a retry may take"
                                  });
 }
 
+TEST_CASE("progress names what holds a run up", "[check]") {
+  const auto awaited = [](Change change) {
+    Moment moment;
+    moment.options.observe_command = "true";
+    change(moment);
+    return std::string(awaited_event(moment.it));
+  };
+  CHECK(awaited(as_it_is) == "the output to stay quiet (--settle)");
+  CHECK(awaited(outdated) == "--observe to finish");
+  CHECK(awaited(backing_off) == "the program's backoff to end");
+  CHECK(awaited(uncommitted) == "the program to finish its input");
+  CHECK(awaited(unconnected) == "the program to connect");
+}
+
 TEST_CASE("surplus output is final as soon as the program is settled", "[check]") {
   require_times([](const Standing& it) { return is_trial_output_final(it, Damage::irreparable); },
                 {{{backing_off}, 0s}, {{uncommitted}, 700ms}, {{in_transaction}, never_due}});

@@ -285,6 +285,18 @@ TEST_CASE("a failed MongoDB command aborts its transaction, if it has one", "[ch
         std::string::npos);
 }
 
+TEST_CASE("a MongoDB write that fails for one document is reported with its code", "[check]") {
+  const std::string error = bson::document(bson::encode_number("code", 11000));
+  const std::string errors = bson::document(bson::encode({bson::object, "0", error}));
+  Peers peers;
+  peers.take(mongodb_message(1, 0, bson::encode_text("insert", "rows")));
+  peers.stream.take(false, mongodb_message(9, 1,
+                                           bson::encode({bson::array, "writeErrors", errors}) +
+                                               bson::encode_number("ok", 1)));
+  const Call& call = peers.stream.responses().front().call;
+  CHECK((call.effect == Effect::refused && call.status == "E11000"));
+}
+
 TEST_CASE("a database's streams pass unchanged, however they are split or damaged", "[check]") {
   Random random(3);
   const std::string document =

@@ -298,6 +298,8 @@ class Tracer {
       add_fetches_and_commit(journey);
       journey.dirty_fetch = dirty_fetch_of(journey, source);
       if (is_certain && concerns_row(finding)) journey.stale_write = stale_write_over(source);
+      // The older record may have taken another way.
+      if (journey.stale_write) journey.stage.clear();
     }
     if (symptom == Symptom::changed) {
       journey.are_counts_right = are_counts_right_ && !journey.is_outside_kafka();

@@ -133,8 +133,10 @@ const char* awaited_event(const Standing& it) {
   if (it.instances.is_frozen) return "a successor to take over";
   if (it.instances.is_changing) return "the program to start or stop";
   if (it.has_open_transaction) return "a transaction to end";
+  if (it.is_outdated && !it.options.observe_command.empty()) return "--observe to finish";
   if (it.options.is_source()) return "the output to stay quiet (--timeout)";
   if (!it.pending_topic.empty()) return "the program to read its own topic";
+  if (it.progress.retry_pause > it.options.settle) return "the program's backoff to end";
   if (it.are_offsets_complete) return "the output to stay quiet (--settle)";
   return it.has_read_all ? "the program to finish its input" : "the program to fetch its input";
 }

@@ -429,7 +429,10 @@ void Testbed::restart_if_explained() {
     restart_stalled_program(defect);
   } else if (has_stopped_at_fatal_error(now)) {
     incidents_.ending = std::max(incidents_.ending, Ending::restarted_after_fatal_error);
-    restart_stalled_program("it had stopped at an error that Kafka defines as fatal");
+    // A source that has skipped the work is just as quiet.
+    restart_stalled_program(
+        (setup_.options.is_source() ? "it went quiet after" : "it had stopped at") +
+        std::string(" an error that Kafka defines as fatal"));
   }
 }
 

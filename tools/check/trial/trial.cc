@@ -195,7 +195,8 @@ class Conclusion {
     bool is_final = bed_.wait_until([this] { return is_output_final(); });
     Run run = is_final ? Run() : stalled_run(bed_);
     if (run.problem && tries_restart) {
-      bed_.restart_stalled_program("it had stopped making progress");
+      bed_.restart_stalled_program(options_.is_source() ? "its output stayed incomplete"
+                                                        : "it had stopped making progress");
       is_final = bed_.wait_until([this] { return is_output_final(); }) ||
                  is_idle_without_offsets(bed_.standing());
       if (is_final) run.problem->text += "; it went on only after a restart";
@@ -289,7 +290,8 @@ Run run_trial(const RunSetup& setup, const Faults& faults, const Judge& judge) {
       if (judge.needs_snapshot && bed.waves_left() > 0) snapshot = take_snapshot(bed);
       return;
     }
-    bed.note(EntryKind::fault, "", "the input ends, because more would overwrite a missing record");
+    bed.note(EntryKind::fault, "",
+             "the input ends, because more would overwrite what may be wrong");
     bed.end_input();
     ended_after = bed.fed().records;
   };

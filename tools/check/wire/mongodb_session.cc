@@ -1,5 +1,7 @@
 #include "tools/check/wire/mongodb_session.h"
 
+#include <fmt/format.h>
+
 #include "tools/check/wire/bson.h"
 
 namespace fencepost::check {
@@ -82,6 +84,15 @@ std::string error_document(const DependencyError& error, const std::string& name
   return bson::document(elements);
 }
 
+// "E11000", as MongoDB names a duplicate key.
+std::string first_write_error(const MongodbSections& reply) {
+  if (const bson::Element* errors = reply.find("writeErrors"))
+    for (const bson::Element& error : bson::elements_of(errors->value))
+      for (const bson::Element& it : bson::elements_of(error.value))
+        if (it.name == "code") return fmt::format("E{}", it.number());
+  return "writeErrors";
+}
+
 }  // namespace
 
 bool starts_mongodb_request(std::string_view bytes) {
@@ -138,7 +149,10 @@ Piece MongodbSession::read_reply(std::string_view message) {
       ok == nullptr || ok->number() == 0 || reply.find("writeErrors") != nullptr;
   const bson::Element* code = reply.find("codeName");
   piece.call.effect = is_refused ? Effect::refused : awaited.mapped().effect;
-  piece.call.status = code != nullptr ? code->text() : is_refused ? "writeErrors" : "";
+  if (code != nullptr)
+    piece.call.status = code->text();
+  else if (is_refused)
+    piece.call.status = first_write_error(reply);
   return piece;
 }
 
