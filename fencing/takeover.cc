@@ -112,6 +112,12 @@ Task<InputPosition> resume_position(client::ClusterClient& cluster,
     if (!again) co_return again.error();
     if (again->offset >= 0)
       co_return Error{ErrorKind::stalled, "another owner committed during the takeover"};
+    // Kafka removes a group's offsets with their topic. The next takeover names that cause.
+    std::vector<TopicPartition> input(1, options.input);
+    const bool is_deleted = co_await is_any_deleted(cluster, std::move(input));
+    if (is_deleted || is_recreated(taken.topic_ids.input, cluster.topic_id(options.input.topic)))
+      co_return Error{ErrorKind::stalled,
+                      "topic " + options.input.topic + " was deleted during the takeover"};
     condition.cause = EventCause::missing_offset;
     condition.text = to_string(options.snapshots) + " has snapshots, but group " +
                      options.group_id + " has no committed offset for " + to_string(options.input) +

@@ -52,6 +52,8 @@ test('simulation of a frozen owner whose offset is out of range', fencepost, tim
   args: ['torture', '--simulated', '--runs', '1', '--seed', '7713317'])
 test('simulation of a change that is killed before it commits, and then refused', fencepost,
   timeout: 120, args: ['torture', '--simulated', '--runs', '1', '--seed', '9200527'])
+test('simulation of an input that is deleted during a takeover', fencepost, timeout: 120,
+  args: ['torture', '--simulated', '--runs', '1', '--seed', '9300208'])
 test('simulation of a kill in a slow flush', fencepost, timeout: 120,
   args: ['torture', '--simulated', '--runs', '1', '--seed', '6160'])
 
