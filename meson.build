@@ -62,8 +62,8 @@ cold = is_clang or not is_release ? inlined : inlined + ['-fno-inline-functions-
   '-fno-tree-pta', '-fno-tree-fre', '-fno-tree-dominator-opts', '-fno-tree-loop-optimize',
   '-fno-ipa-modref', '-fno-dse', '-fno-forward-propagate']
 
-# tests/fuzz/run looks for what reaches new code here.
-fuzzed = is_clang and get_option('b_sanitize') != 'none' ? ['-fsanitize=fuzzer-no-link'] : []
+# tests/fuzz/run looks for what reaches new code here. The fuzzer's counters are not thread-safe.
+fuzzed = is_clang and 'address' in get_option('b_sanitize') ? ['-fsanitize=fuzzer-no-link'] : []
 
 root = include_directories('.')
 
