@@ -125,7 +125,7 @@ TEST_CASE("State in a newer format is refused under every policy",
           "[processor][checksum][deployment]") {
   ProcessorWorld world;
   world.produce_and_process({"a=1"});
-  const std::int64_t format = GENERATE(newest_format, newest_format + 1);
+  const std::int64_t format = newest_format + GENERATE(0, 1);
   if (GENERATE(true, false)) {
     world.set_offset(1, world.offset_metadata() + ":0:" + std::to_string(format) + ":more");
   } else {
