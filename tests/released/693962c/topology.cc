@@ -14,6 +14,7 @@ using namespace fencepost;
 using namespace fencepost::fencing;
 using namespace std::chrono_literals;
 
+// NOLINTBEGIN(bugprone-*,performance-*): as released
 NewState forward(KeyState, const InputRecord& record, Context& context) {
   context.forward("EUR", record.value.value());
   return std::nullopt;
@@ -76,3 +77,4 @@ int main(int argc, char** argv) {
              ? 0
              : 3;
 }
+// NOLINTEND(bugprone-*,performance-*)
