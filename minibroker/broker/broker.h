@@ -91,7 +91,7 @@ class Broker {
     return groups_;
   }
   FetchSessions& fetch_sessions() { return fetch_sessions_; }
-  void wake_sessions(const TopicPartition& partition);  // after a change of its log
+  void on_start_moved(const TopicPartition& partition, const PartitionLog& log, Instant now);
   quota::Throttle& throttle() { return throttle_; }
   Shares& shares() { return shares_; }
   const Shares& shares() const { return shares_; }
@@ -166,6 +166,7 @@ class Broker {
   bool settle_coordinators(Turn& turn);
   bool settle_waits(Turn& turn);
   void carry_out(Turn& turn, LogWrite write, bool is_transaction_log);
+  void wake_sessions(const TopicPartition& partition);  // after a change of its log
   void wake_fetches(Turn& turn);
   void answer_due_fetches(Turn& turn);
   void maintain_logs(Turn& turn);

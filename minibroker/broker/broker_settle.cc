@@ -127,6 +127,12 @@ void Broker::wake_sessions(const TopicPartition& partition) {
       replicas_.on_idle_fetches(it);
 }
 
+void Broker::on_start_moved(const TopicPartition& partition, const PartitionLog& log, Instant now) {
+  replicas_.on_start_moved(partition);
+  wake_sessions(partition);
+  maintenance_.on_changed(partition, log, now);
+}
+
 void Broker::wake_fetches(Turn& turn) {
   const std::set<TopicPartition> changed = replicas_.take_changed();
   for (const TopicPartition& partition : changed) wake_sessions(partition);

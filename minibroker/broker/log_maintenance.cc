@@ -40,13 +40,12 @@ void LogMaintenance::on_changed(const TopicPartition& partition, const Partition
                                 Instant now) {
   const CleanupRules& rules = log.settings().cleanup;
   const bool may_be_cleaned = rules.compacts && log.segments().all().size() >= 2;
-  if (!rules.deletes && !may_be_cleaned) return;
-  Watched& watched = watched_[partition];
-  if (rules.deletes)
-    if (const auto due = log.deletion_due(now + time_of_day_offset_))
-      // With both policies it is the cleaner that deletes.
-      set_tick(partition, watched, rules.compacts ? cleaner_tick(*due) : retention_tick(*due));
+  if (const auto due = log.deletion_due(now + time_of_day_offset_))
+    // With both policies it is the cleaner that deletes.
+    set_tick(partition, watched_[partition],
+             rules.compacts ? cleaner_tick(*due) : retention_tick(*due));
   if (!may_be_cleaned) return;
+  Watched& watched = watched_[partition];
   const std::size_t segment_count = log.segments().all().size();
   const std::int64_t stable_segment = log.segments().base_of(log.last_stable_offset());
   if (watched.segment_count == segment_count && watched.stable_segment == stable_segment) return;

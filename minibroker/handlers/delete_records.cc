@@ -39,8 +39,7 @@ ErrorCode delete_before(Broker& broker, const Turn& turn, const TopicPartition& 
   if (offset < 0) return ErrorCode::offset_out_of_range;
   error = replica->log.delete_records_before(offset);
   if (error != ErrorCode::none) return error;
-  broker.replicas().on_start_moved(partition);
-  broker.wake_sessions(partition);
+  broker.on_start_moved(partition, replica->log, turn.now);
   return error;
 }
 

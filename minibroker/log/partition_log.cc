@@ -227,6 +227,7 @@ void PartitionLog::drop_segments_below(std::int64_t offset) {
   std::size_t count = 0;
   while (count + 1 < segments.size() && segments[count + 1].base_offset <= offset) ++count;
   if (count == 0) return;
+  newest_deleted_ = find_newest(count);
   const std::size_t kept = batches_.find(segments[count].base_offset);
   before_start_.apply_stored(batches_, 0, kept, high_watermark_);
   size_bytes_ -= batches_.bytes_between(0, kept);
@@ -271,6 +272,7 @@ void PartitionLog::rebuild() {
 void PartitionLog::truncate_fully_and_start_at(std::int64_t offset) {
   batches_ = BatchStore();
   segments_ = Segments();
+  newest_deleted_.reset();
   size_bytes_ = 0;
   log_start_offset_ = high_watermark_ = log_end_offset_ = offset;
   leader_epochs_.clear();

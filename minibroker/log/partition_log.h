@@ -222,6 +222,7 @@ class PartitionLog {
   void rebuild();
   std::optional<TimestampAndOffset> find_timestamp(std::size_t index, std::int64_t timestamp,
                                                    std::int64_t first_offset) const;
+  std::optional<TimestampAndOffset> find_newest(std::size_t segment_count) const;
   void drop_segments_below(std::int64_t offset);
   bool delete_front(std::size_t segment_count);
   // What the batches up to there said, whether they are still there or not.
@@ -230,6 +231,9 @@ class PartitionLog {
   LogSettings settings_;
   BatchStore batches_;
   Segments segments_;
+  // Segments below the log start are freed at once. Kafka keeps them until its next retention
+  // check, and searches them by timestamp, for which only their newest record matters.
+  std::optional<TimestampAndOffset> newest_deleted_;
   std::int64_t log_start_offset_ = 0;
   std::int64_t high_watermark_ = 0;
   std::int64_t log_end_offset_ = 0;

@@ -1,6 +1,7 @@
 // The reading half of the log: for consumers, followers, coordinators that load, and people.
 #include <algorithm>
 #include <map>
+#include <span>
 
 #include "minibroker/log/own_batches.h"
 #include "minibroker/log/partition_log.h"
@@ -89,6 +90,7 @@ std::optional<TimestampAndOffset> PartitionLog::find_timestamp(std::size_t index
 // Kafka looks into one segment: the first that has a record with at least that timestamp.
 std::optional<TimestampAndOffset> PartitionLog::offset_for_timestamp(
     std::int64_t timestamp, std::int64_t limit_offset) const {
+  if (newest_deleted_ && newest_deleted_->timestamp >= timestamp) return std::nullopt;
   const auto segment = std::ranges::find_if(segments_.all(), [&](const Segment& it) {
     return it.size_bytes > 0 && it.largest_timestamp >= timestamp;
   });
@@ -103,19 +105,25 @@ std::optional<TimestampAndOffset> PartitionLog::offset_for_timestamp(
   return std::nullopt;
 }
 
-std::optional<TimestampAndOffset> PartitionLog::offset_of_max_timestamp(
-    std::int64_t limit_offset) const {
-  const auto segment = std::ranges::max_element(segments_.all(), {}, &Segment::largest_timestamp);
-  if (segment == segments_.all().end()) return std::nullopt;
+// The first record with the largest timestamp, in the deleted segments and the first of the others.
+std::optional<TimestampAndOffset> PartitionLog::find_newest(std::size_t segment_count) const {
+  const auto segments = std::span(segments_.all()).first(segment_count);
+  const auto segment = std::ranges::max_element(segments, {}, &Segment::largest_timestamp);
+  if (segment == segments.end()) return newest_deleted_;
   const std::int64_t newest = segment->largest_timestamp;
+  if (newest_deleted_ && newest_deleted_->timestamp >= newest) return newest_deleted_;
   const std::int64_t end_offset = segments_.end_of(segment->base_offset);
   for (std::size_t index = batches_.find(segment->base_offset); index < batches_.size(); ++index) {
     if (batches_.header(index).base_offset >= end_offset) break;
-    if (batches_.header(index).max_timestamp != newest) continue;
-    const auto found = find_timestamp(index, newest, 0);
-    return found && found->offset < limit_offset ? found : std::nullopt;
+    if (batches_.header(index).max_timestamp == newest) return find_timestamp(index, newest, 0);
   }
   return std::nullopt;
+}
+
+std::optional<TimestampAndOffset> PartitionLog::offset_of_max_timestamp(
+    std::int64_t limit_offset) const {
+  const auto found = find_newest(segments_.all().size());
+  return found && found->offset < limit_offset ? found : std::nullopt;
 }
 
 EpochEndOffset PartitionLog::end_offset_for_epoch(std::int32_t leader_epoch) const {

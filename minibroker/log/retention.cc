@@ -30,10 +30,12 @@ bool PartitionLog::delete_front(std::size_t count) {
   if (delete_records_before(offset) != protocol::ErrorCode::none) return false;
   // The log may have started there already, after DeleteRecords or by following its leader.
   drop_segments_below(offset);
+  newest_deleted_.reset();
   return true;
 }
 
 bool PartitionLog::delete_old_segments(Instant now) {
+  newest_deleted_.reset();
   if (!settings_.cleanup.deletes) return false;
   const CleanupRules& rules = settings_.cleanup;
   const auto count_while = [&](auto&& is_deletable) {
@@ -63,6 +65,7 @@ bool PartitionLog::delete_old_segments(Instant now) {
 }
 
 std::optional<Instant> PartitionLog::deletion_due(Instant now) const {
+  if (newest_deleted_) return now;
   const CleanupRules& rules = settings_.cleanup;
   if (!rules.deletes || segments_.all().empty()) return std::nullopt;
   const std::vector<Segment>& segments = segments_.all();

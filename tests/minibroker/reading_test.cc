@@ -316,6 +316,24 @@ TEST_CASE("Records of a partition that is named twice are deleted up to the last
   CHECK(partitions[0].low_watermark == 1);
 }
 
+// The expected values are those of Kafka 4.4.0.
+TEST_CASE("ListOffsets searches deleted segments until the retention check", "[list_offsets]") {
+  ClusterSettings settings = reading_settings();
+  settings.topics[0].config = {{"retention.ms", "-1"}, {"segment.bytes", "1048576"}};
+  Client client(settings);
+  for (const std::int64_t timestamp : {5000, 3000, 2000})
+    client.produce("a", std::string(600'000, 'v'), Instant(milliseconds(timestamp)));
+  DeleteRecordsRequest request;
+  request.topics = {{"a", {{0, GENERATE(1, 2), {}}}, {}}};
+  const auto start = client.world.call(1, request, 2).topics.at(0).partitions.at(0).low_watermark;
+  CHECK(client.list(1000).offset == -1);
+  CHECK(client.list(-3).offset == 0);
+  CHECK(client.list(-3).timestamp == 5000);
+  client.world.advance(settings.log_initial_task_delay + std::chrono::seconds(1));
+  CHECK(client.list(1000).offset == start);
+  CHECK(client.list(-3).offset == start);
+}
+
 TEST_CASE("ListOffsets knows its special timestamps by version", "[list_offsets]") {
   Client client(reading_settings());
   for (const std::int64_t timestamp : {500, 900, 700})
