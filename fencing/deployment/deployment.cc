@@ -46,6 +46,7 @@ class DeploymentStart {
 
   Task<Survey> wait_for_consent(const Survey& declared) {
     std::optional<Instant> deadline;
+    bool would_have_refused = false;
     while (true) {
       Result<Survey> survey = co_await survey_cluster(cluster_, declared, reading_);
       if (hooks_.should_stop()) co_return stopped();
@@ -56,7 +57,11 @@ class DeploymentStart {
         hooks_.on_objections(objections);
         const Instant end = deadline.value_or(clock_.now() + hooks_.stop_timeout);
         deadline = end;
-        if (clock_.now() >= end || !std::ranges::all_of(objections, &Objection::may_pass))
+        const bool would_refuse =
+            clock_.now() >= end || !std::ranges::all_of(objections, &Objection::may_pass);
+        // Another instance may have begun this change during the survey, so a second must agree.
+        if (!std::exchange(would_have_refused, would_refuse) && would_refuse) continue;
+        if (would_refuse)
           co_return Error{ErrorKind::refused,
                           "topology " + declared.name +
                               " does not start, and has written nothing: " + describe(objections)};

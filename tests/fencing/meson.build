@@ -54,6 +54,10 @@ test('simulation of a change that is killed before it commits, and then refused'
   timeout: 120, args: ['torture', '--simulated', '--runs', '1', '--seed', '9200527'])
 test('simulation of an input that is deleted during a takeover', fencepost, timeout: 120,
   args: ['torture', '--simulated', '--runs', '1', '--seed', '9300208'])
+test('simulation of a restart while the input of a stateful stage grows', fencepost, timeout: 120,
+  args: ['torture', '--simulated', '--runs', '1', '--seed', '9401017'])
+test('simulation of a start whose survey overlaps the start of another instance', fencepost,
+  timeout: 120, args: ['torture', '--simulated', '--runs', '1', '--seed', '9401082'])
 test('simulation of a kill in a slow flush', fencepost, timeout: 120,
   args: ['torture', '--simulated', '--runs', '1', '--seed', '6160'])
 

@@ -206,6 +206,7 @@ class DeploymentRun {
     if (moves_keys)
       require([&] { return !truth_of(layout.sales).keys().empty(); }, "no sale is folded");
     if (change.is_drained) drain();
+    current_->moves_keys |= moves_keys;  // an instance may restart while the topic grows
     if (change.kind == ChangeKind::add_input_partition) add_input_partition();
     const bool is_of_release = current_->layout.is_released;
     const int later_partitions = count_later_partitions();
