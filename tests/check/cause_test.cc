@@ -116,6 +116,11 @@ class ScriptedRun {
     if (has("txn") || has("offsets") || has("end") || has("init")) request.transactional_id = "t";
     if (has("end")) request.is_commit = !has("abort");
     if (has("refused")) response.error = protocol::ErrorCode::unknown_server_error;
+    if (has("retriable")) response.error = protocol::ErrorCode::kafka_storage_error;
+    if (has("idempotent")) {
+      request.producer_id = has("renewed") ? 2 : 1;
+      request.partitions[0].base_sequence = has("other") ? 1 : 0;
+    }
     if (has("out-of-range")) response.error = protocol::ErrorCode::offset_out_of_range;
     if (has("fetch")) request.partitions[0].offset = has("behind") ? 6 : 0;
     if (has("fetch") && entry.succeeded())
@@ -194,6 +199,10 @@ const std::initializer_list<RuleExample> rule_examples = {
     {"offset-off-by-one", "twice one-too-low", "fetch, write, commit [5|4], A2 fetch, write"},
     {"set-aside", "lost parked", "fetch, write parked, commit[|, fetch parked]"},
     {"unreplicated-write", "lost", "fetch, write acks=1 [gone|refused], commit"},
+    {"batch-overtaken", "lost",
+     "fetch, write idempotent refused retriable, write idempotent other[| renewed], commit"},
+    {"batch-overtaken", "lost source",
+     "write idempotent refused[ retriable|], write idempotent other"},
     {"acknowledged-before-work", "lost", "acquire, accept[| other], write unsent gone"},
     {"acknowledged-before-work", "lost row", "acquire, call[ refused|], accept"},
     {"record-rejected", "lost", "acquire, write refused, [reject|accept]"},

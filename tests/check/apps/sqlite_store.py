@@ -50,7 +50,8 @@ def server_lock():
 def publish():
     from confluent_kafka import Producer
 
-    producer = Producer({"bootstrap.servers": os.environ["BOOTSTRAP_SERVERS"], "enable.idempotence": True})
+    # With two batches in flight, librdkafka can lose the first one; see tools/check/CLIENTS.md.
+    producer = Producer({"bootstrap.servers": os.environ["BOOTSTRAP_SERVERS"], "enable.idempotence": True, "max.in.flight": 1})
     producer.list_topics("out", 60)
     while True:
         with server_lock() if MODE == "locking-outbox" else contextlib.nullcontext():

@@ -6,6 +6,8 @@
 
 namespace fencepost::check {
 
+using minibroker::sim::MessageSummary;
+using minibroker::sim::PartitionSummary;
 using protocol::ApiKey;
 
 namespace {
@@ -65,6 +67,25 @@ bool has_ended_after(const Journey& it, const SharedEntry& commit) {
     return entry.kind == EntryKind::request && entry.slot == commit->slot &&
            entry.process != commit->process;
   });
+}
+
+const PartitionSummary* part_for(const TopicPartition& partition, const MessageSummary& message) {
+  const auto found = std::ranges::find(message.partitions, partition, &PartitionSummary::partition);
+  return found == message.partitions.end() ? nullptr : &*found;
+}
+
+// Whether the entry stored a later batch of the same producer, in the partition of a write.
+bool stores_later_batch(const Entry& entry, const Handoff& write) {
+  const auto& own = write.entry->request;
+  if (!entry.is(ApiKey::produce) || !entry.response || own.producer_id.value_or(-1) < 0 ||
+      entry.request.producer_id != own.producer_id ||
+      entry.request.producer_epoch != own.producer_epoch)
+    return false;
+  const PartitionSummary* first = part_for(write.record.partition, own);
+  const PartitionSummary* later = part_for(write.record.partition, entry.request);
+  const PartitionSummary* result = part_for(write.record.partition, *entry.response);
+  return first != nullptr && later != nullptr && later->base_sequence > first->base_sequence &&
+         result != nullptr && result->error == protocol::ErrorCode::none;
 }
 
 // For a record that was fetched and passed, and never seen to leave the program.
@@ -130,6 +151,22 @@ Cause rules::unreplicated_write(const Journey& it) {
                            "it was not stored. Set acks=all."
                          : "The record was sent with acks=1. The leader acknowledged it, and "
                            "failed before a follower had it. Set acks=all."};
+}
+
+Cause rules::batch_overtaken(const Journey& it) {
+  const Handoff* failure = final_failure(it);
+  if (failure == nullptr || failure->is_call() || failure->fate != Fate::refused ||
+      !is_retriable(failure->entry->response->error))
+    return std::nullopt;
+  const SharedEntry later = it.find(
+      failure->entry, {}, [&](const Entry& entry) { return stores_later_batch(entry, *failure); });
+  if (!later) return std::nullopt;
+  return Explanation{
+      "The producer's first batch for the partition got a retriable error while a later one was in "
+      "flight. Kafka accepts any sequence from a producer that the partition does not know, so it "
+      "stored the later batch. A client may then report both as delivered. Set "
+      "max.in.flight.requests.per.connection=1.",
+      {later}};
 }
 
 Cause rules::commit_after_failed_send(const Journey& it) {

@@ -43,6 +43,7 @@ Cause state_not_restored(const Journey& it);
 // loss_rules.cc
 Cause set_aside(const Journey& it);
 Cause unreplicated_write(const Journey& it);
+Cause batch_overtaken(const Journey& it);
 Cause commit_after_failed_send(const Journey& it);
 Cause checkpoint_commit_refused(const Journey& it);
 Cause offsets_outside_transaction(const Journey& it);
@@ -102,6 +103,7 @@ inline constexpr auto cause_rules = std::to_array<CauseRule>({
     {"offset-off-by-one", "10-unstable-offsets", rules::offset_off_by_one},
     {"set-aside", "", rules::set_aside},
     {"unreplicated-write", "", rules::unreplicated_write},
+    {"batch-overtaken", "", rules::batch_overtaken},
     {"acknowledged-before-work", "", rules::acknowledged_before_work},
     {"record-rejected", "", rules::record_rejected},
     {"delivery-limit", "", rules::delivery_limit},
