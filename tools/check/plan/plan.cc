@@ -128,8 +128,9 @@ class Planner {
             is_commit_statement(it.name) ? &serialization_failure : &deadlock, &mysql_deadlock,
             &out_of_memory, &not_primary})
         add_error_at(it, *error);
-    add_error_at(chosen.back(), rate_limit);
-    add_error_at(chosen.back(), slow_request);
+    for (const DependencyError* error :
+         {&rate_limit, &slow_request, &expired_token, &service_unavailable})
+      add_error_at(chosen.back(), *error);
     add_at(chosen.back(), Action::failing_restart, Phase::before);
     add_at(chosen.front(), Action::restart, Phase::before);
     add_at(chosen.front(), Action::join, Phase::before);
@@ -167,7 +168,8 @@ class Planner {
       add_named("refuse=UNKNOWN_SERVER_ERROR" + point);
       add_named((options_.is_source() ? "" : "burst+") + ("refuse=NOT_ENOUGH_REPLICAS" + point));
     }
-    if (!options_.is_quick) add_named("refuse=GROUP_AUTHORIZATION_FAILED:before:TxnOffsetCommit");
+    // After refused writes, a producer may have to exit before it can commit past their records.
+    add_named("refuse=GROUP_AUTHORIZATION_FAILED:before:TxnOffsetCommit");
   }
 
   // After a kill, a lookup may restore state, which the first start does not have yet.
