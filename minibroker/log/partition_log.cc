@@ -222,6 +222,8 @@ ErrorCode PartitionLog::delete_records_before(std::int64_t offset) {
   return ErrorCode::none;
 }
 
+// Kafka keeps these segments until its next retention check, and searches them by timestamp. For
+// that search only their newest record matters.
 void PartitionLog::drop_segments_below(std::int64_t offset) {
   const std::vector<Segment>& segments = segments_.all();
   std::size_t count = 0;

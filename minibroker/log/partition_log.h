@@ -231,9 +231,7 @@ class PartitionLog {
   LogSettings settings_;
   BatchStore batches_;
   Segments segments_;
-  // Segments below the log start are freed at once. Kafka keeps them until its next retention
-  // check, and searches them by timestamp, for which only their newest record matters.
-  std::optional<TimestampAndOffset> newest_deleted_;
+  std::optional<TimestampAndOffset> newest_deleted_;  // until the next retention check
   std::int64_t log_start_offset_ = 0;
   std::int64_t high_watermark_ = 0;
   std::int64_t log_end_offset_ = 0;
