@@ -135,7 +135,9 @@ def serve(topic):
             due = due if waiting else time.monotonic() + 0.4
             waiting.append(record)
         if waiting and time.monotonic() > due:
-            if "drops-batch" not in TRAITS or all(post("charge", it, False) for it in waiting):
+            # In a fixed order, because the cause is unknown if later input overwrites the one refused record.
+            calls = (post("charge", it, False) for it in sorted(waiting, key=lambda it: -it.partition()))
+            if "drops-batch" not in TRAITS or all(calls):
                 send(producer, waiting)
                 consumer.commit(asynchronous=False)
             waiting.clear()
