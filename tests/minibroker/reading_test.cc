@@ -316,7 +316,7 @@ TEST_CASE("Records of a partition that is named twice are deleted up to the last
   CHECK(partitions[0].low_watermark == 1);
 }
 
-// The expected values are those of Kafka 4.4.0.
+// Before the retention check, Kafka 4.4.0 gave these responses for a log start of 2.
 TEST_CASE("ListOffsets searches deleted segments until the retention check", "[list_offsets]") {
   ClusterSettings settings = reading_settings();
   settings.topics[0].config = {{"retention.ms", "-1"}, {"segment.bytes", "1048576"}};
