@@ -275,5 +275,15 @@ TEST_CASE("the commands of a sink without a dependency lose their secrets too", 
         "PGPASSWORD=*** psql");
 }
 
+TEST_CASE("the shell commands of a relay lose their secrets", "[check]") {
+  for (const auto command : {&Options::setup_command, &Options::teardown_command,
+                             &Options::verify_command, &Options::normalize_command}) {
+    Options options;
+    options.outputs = {"out"};
+    options.*command = "psql postgres://bob:hunter@db";
+    CHECK(shown_command({options.*command}, options).at(0) == "psql postgres://bob:***@db");
+  }
+}
+
 }  // namespace
 }  // namespace fencepost::check

@@ -91,8 +91,9 @@ std::string without_secrets(std::string_view text) {
 }
 
 std::vector<std::string> shown_command(std::vector<std::string> words, const Options& options) {
-  if (options.dependencies.empty() && options.setup_command.empty() &&
-      !options.judges_outside_state())
+  const std::string commands = options.setup_command + options.teardown_command +
+                               options.verify_command + options.normalize_command;
+  if (options.dependencies.empty() && commands.empty() && !options.judges_outside_state())
     return words;
   bool is_secret = false;
   for (std::string& word : words) {
