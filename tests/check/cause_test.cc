@@ -314,6 +314,23 @@ TEST_CASE("without evidence, the cause is unknown and the history is still told"
         "call with it was seen");
 }
 
+TEST_CASE("a rewind may be the client's only if an offset reset was pending", "[check]") {
+  for (const auto& [start, fits] : {std::pair{"B1 position -1", true},
+                                    {"B1 position -1, fetch mid", true},
+                                    {"B1 position -1, fetch", false},
+                                    {"B1 position mid -1", false},
+                                    {"B1 position 0", false},
+                                    {"A1 position -1", false}}) {
+    const std::string script = std::string(start) +
+                               ", A1 fetch, write txn, offsets, end, B1 position 6, lookup 0, "
+                               "fetch, write txn, offsets, end";
+    CAPTURE(script);
+    const Diagnosis found = diagnose(ScriptedRun("twice", script).violation());
+    CHECK(found.id == "reset-despite-offset");
+    CHECK(found.fits_client_race == fits);
+  }
+}
+
 TEST_CASE("a commit that left the record out is a part of its history", "[check]") {
   CHECK(diagnose(ScriptedRun("twice row", "fetch, commit 3, A2 fetch").violation()).story.at(2) ==
         "A1 committed offsets that do not pass it");

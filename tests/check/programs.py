@@ -404,6 +404,18 @@ def long_client_defect():
     assert {it["cause"]["id"] for it in trials if it["status"] == "violation"} == {"client-defect"}, trials
 
 
+def long_rare_rewind():
+    """A repetition would pass, as after librdkafka's race, but this rewind is the program's own."""
+    report = report_of("--only kill:after:EndTxn", app("quirks", f"rewind={Path('has-rewound').absolute()}"), 1)
+    assert causes(report) == ["reset-despite-offset"], report
+
+
+def long_order_after_refused_batch():
+    options = "--ordered --only error=UNKNOWN_SERVER_ERROR:before:Produce"
+    assert "enable.gapless.guarantee" in service("late-reports", options, 1)["trials"][0]["cause"]["text"]
+    assert causes(service("late-reports gapless", options, 0)) == ["passed"]
+
+
 def long_normalize():
     options = "--only kill:after:EndTxn --normalize 'cut -d, -f1'"
     design("stamped", options, 0)

@@ -238,8 +238,8 @@ TrialResult Runner::trial(const Faults& faults, const Knowledge& known,
         sooner.status == Status::violation)
       result = std::move(sooner);
   // A program that seeks to the start by itself does so every time, but the client needs a race.
-  if (result.diagnosis.id == "reset-despite-offset" && known.profile.uses_librdkafka &&
-      !options_.is_strict && attempt_trial(faults, known, 1, stop).status == Status::passed)
+  if (result.diagnosis.fits_client_race && known.profile.uses_librdkafka && !options_.is_strict &&
+      attempt_trial(faults, known, 1, stop).status == Status::passed)
     result.status = Status::client_defect;
   return result;
 }

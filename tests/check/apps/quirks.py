@@ -10,6 +10,7 @@ latest          starts at the end of the log, and adds the time to its output
 login=PASSWORD  logs in with SASL as alice
 port=NUMBER     listens on that port
 reset=POLICY    starts at offset 0 where none is committed, and has that auto.offset.reset
+rewind=FILE     goes back to the start of the log at a restart, unless FILE exists, and creates FILE
 side            also writes topic `side`, outside the transaction
 skip            drops every value that ends in 7
 sleep           hangs at its first start in every trial
@@ -31,6 +32,12 @@ if "login" in QUIRKS:
     CLUSTER |= {"sasl.username": "alice", "sasl.password": QUIRKS["login"]}
 
 
+def rewind_once(consumer, partitions):
+    if not Path(QUIRKS["rewind"]).exists() and all(it.offset > 0 for it in consumer.committed(partitions, 60)):
+        Path(QUIRKS["rewind"]).touch()
+        consumer.assign([TopicPartition("in", it.partition, OFFSET_BEGINNING) for it in partitions])
+
+
 def start_consumer():
     reset = "latest" if "latest" in QUIRKS else QUIRKS.get("reset", "earliest")
     settings = {"group.id": "quirks", "enable.auto.commit": False, "auto.offset.reset": reset, "heartbeat.interval.ms": 500}
@@ -38,6 +45,8 @@ def start_consumer():
     if QUIRKS.keys() & {"batch", "late-init", "reset"}:
         committed = consumer.committed([TopicPartition("in", 0), TopicPartition("in", 1)], 60)
         consumer.assign([TopicPartition("in", it.partition, max(it.offset, OFFSET_BEGINNING)) for it in committed])
+    elif "rewind" in QUIRKS:
+        consumer.subscribe(["in"], on_assign=rewind_once)
     else:
         consumer.subscribe(["in", "changelog"] if "changelog" in QUIRKS else ["in"])
     return consumer

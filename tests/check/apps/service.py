@@ -5,6 +5,7 @@ It posts each record to the dependency `api` if there is one, and else copies it
 
 chain           passes records through topic `mid`
 filter          leaves out the values that 7 divides
+gapless         lets the producer stop at the first batch that fails
 inbox           posts a record to /inbox after a failed call
 late-body       sends the body of a call 5 ms after its headers
 retry, parked   moves a record to that topic after a failed call; it reads `retry` 6 seconds later
@@ -24,6 +25,7 @@ drops-buffer    commits its position at a rebalance or shutdown, without the wai
 gives-up        skips a record after three failed calls, or a batch after three failed sends
 ignores-errors  does not look at the results of its sends, or of its calls to /inbox
 impatient       commits after a flush that has timed out
+late-reports    sends one record at a time, and reads the delivery reports 3 seconds later
 new-key         retries its charge with a new idempotency key
 quits-early     stops retrying or waiting at SIGTERM, and commits
 skips-4xx       takes every 4xx status but 429 for a bad record
@@ -118,6 +120,8 @@ def send(producer, records):
         for it in records:
             if target := handle(it):
                 producer.produce(target, it.value(), it.key(), on_delivery=lambda error, _: error and fail(error))
+        if "late-reports" in TRAITS:
+            time.sleep(3)
         while producer.flush(3) and "impatient" not in TRAITS and not quits_early():
             pass
         if not failures or "ignores-errors" in TRAITS:
@@ -131,7 +135,10 @@ def drain_spool():
 
 
 def serve(topic):
-    producer = Producer(CLUSTER | ({"acks": 1} if "acks=1" in TRAITS else {"enable.idempotence": "gives-up" not in TRAITS}))
+    delivery = {"acks": 1} if "acks=1" in TRAITS else {"enable.idempotence": "gives-up" not in TRAITS}
+    delivery |= {"batch.num.messages": 1} if "late-reports" in TRAITS else {}
+    delivery |= {"enable.gapless.guarantee": True} if "gapless" in TRAITS else {}
+    producer = Producer(CLUSTER | delivery)
     settings = {"group.id": topic, "enable.auto.commit": False, "auto.offset.reset": "earliest", "heartbeat.interval.ms": 500}
     settings |= {"enable.auto.commit": True} if "auto-commit" in TRAITS else {}
     settings |= {"isolation.level": "read_uncommitted"} if "uncommitted" in TRAITS else {}

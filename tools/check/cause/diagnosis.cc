@@ -138,8 +138,9 @@ Diagnosis diagnose(const Violation& violation) {
   for (const CauseRule& rule : cause_rules)
     for (const Journey& journey : journeys)
       if (const Cause cause = rule.explain(journey))
-        return with_story(
-            {std::string(rule.id), cause->text, std::string(rule.lab), cause->evidence}, journey);
+        return with_story({std::string(rule.id), cause->text, std::string(rule.lab),
+                           cause->evidence, true, cause->fits_client_race},
+                          journey);
   return with_story({unknown_cause,
                      "The cause is unknown: the history shows no well-known mistake. The log "
                      "folder has the input, the output and all requests.",

@@ -10,8 +10,9 @@ struct Diagnosis {
   std::string id;  // stable, for scripts
   std::string text;
   std::string lab;
-  History evidence = {};  // the few entries that matter, in order
-  bool is_shown = true;   // false: the history shows no cause
+  History evidence = {};          // the few entries that matter, in order
+  bool is_shown = true;           // false: the history shows no cause
+  bool fits_client_race = false;  // the history has the precondition of a known race in librdkafka
   std::string stage = {};
   std::vector<std::string> story = {};  // the record, and then a line for each step
 };

@@ -157,8 +157,10 @@ Cause rules::reordered(const Journey& it) {
       "The record's first delivery to {} failed, and a later record of its key got there before "
       "the retry. {}",
       failed->target,
-      lacks_sequence ? "Set enable.idempotence=true, or keep only one request in flight."
-                     : "Hold back the later records of a key until the retry has succeeded.")};
+      lacks_sequence
+          ? "Set enable.idempotence=true, or keep only one request in flight."
+          : "Hold back the later records of a key until the retry has succeeded. In librdkafka, "
+            "enable.gapless.guarantee=true stops the producer at a failed batch.")};
 }
 
 Cause rules::stale_write(const Journey& it) {

@@ -9,6 +9,7 @@ namespace fencepost::check {
 struct Explanation {
   std::string text;
   History evidence = {};  // beyond the journey itself; may have nulls
+  bool fits_client_race = false;
 };
 using Cause = std::optional<Explanation>;
 using Rule = Cause(const Journey& it);

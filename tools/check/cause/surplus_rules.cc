@@ -287,11 +287,21 @@ Cause rules::reset_despite_offset(const Journey& it) {
     return std::nullopt;
   const SharedEntry lookup = it.find(read, second->entry, read->process, ApiKey::list_offsets);
   if (!lookup) return std::nullopt;
+  // A reset is pending from an assignment without a committed offset until the next Fetch.
+  bool was_reset_pending = false;
+  for (const SharedEntry& entry : it.run->history) {
+    if (entry == read) break;
+    if (entry->process != read->process) continue;
+    if (entry->is(ApiKey::fetch) && it.offset_in(entry->request)) was_reset_pending = false;
+    if (entry->is(ApiKey::offset_fetch) && entry->response && it.offset_in(*entry->response) == -1)
+      was_reset_pending = true;
+  }
   return Explanation{
       "The consumer got a committed offset, but then went back to the start of the log. If the "
       "program does not seek there, its client has applied auto.offset.reset by mistake. Skip "
       "records below the committed offset.",
-      {read, lookup}};
+      {read, lookup},
+      was_reset_pending};
 }
 
 Cause rules::commit_across_rebalance(const Journey& it) {
