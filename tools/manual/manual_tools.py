@@ -3,12 +3,12 @@
 import fcntl
 import os
 import shutil
-import subprocess
 import sys
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "packaging"))
 from conda_forge import install_from_conda_forge
+from npm import install_from_npm
 
 MDBOOK_VERSION = "0.5.2"
 MERMAID_VERSION = "12.4.0"
@@ -27,11 +27,7 @@ def install_manual_tools() -> None:
             return
         node = [] if shutil.which("npm") else ["nodejs=20"]
         install_from_conda_forge([f"mdbook=={MDBOOK_VERSION}", *node], PREFIX)
-        options = ["--loglevel=error", "--no-audit", "--ignore-scripts", f"--prefix={PREFIX}"]
-        subprocess.check_call(
-            ["npm", "install", *options, f"@mermaid-js/tiny@{MERMAID_VERSION}"],
-            env=os.environ | {"PATH": f"{PREFIX / 'bin'}:{os.environ['PATH']}"},
-        )
+        install_from_npm([f"@mermaid-js/tiny@{MERMAID_VERSION}"], PREFIX)
         (PREFIX / "installed").touch()
 
 

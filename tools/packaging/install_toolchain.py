@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import argparse
-import os
 import shutil
-import ssl
 import subprocess
 import sys
 
 from conda_forge import install_from_conda_forge
 from dependencies import DEPENDENCIES, JAVASCRIPT, TOOLCHAIN, Dependency
+from npm import install_from_npm
 from toolchain_folder import SYSROOT, ToolchainFolder
 
 # Move this date when dependencies.txt names a newer package.
@@ -41,12 +40,7 @@ def install_packages(names: set[str], is_newest: bool) -> None:
 def install_javascript() -> None:
     packages = [it.pinned for it in JAVASCRIPT]
     print(f"Installing with npm in {TOOLCHAIN}: {' '.join(packages)}", flush=True)
-    options = ["--loglevel=error", "--no-audit", "--no-fund", "--no-update-notifier"]
-    options += ["--ignore-scripts", f"--prefix={TOOLCHAIN}"]
-    if authorities := ssl.get_default_verify_paths().cafile:
-        os.environ.setdefault("NODE_EXTRA_CA_CERTS", authorities)
-    npm = shutil.which("npm") or TOOLCHAIN / "bin/npm"
-    subprocess.check_call([npm, "install", *options, *packages], stdout=subprocess.DEVNULL)
+    install_from_npm(packages, TOOLCHAIN)
 
 
 def main() -> None:
