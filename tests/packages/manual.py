@@ -30,6 +30,10 @@ PROJECT = {
     "scenarios/exercises/x/exercise.yaml": "PUBLIC",
     "scenarios/exercises/x/solution.md": "SECRET",
     "scenarios/exercises/x/alternatives/other.yaml": "SECRET",
+    "my-exercises/exam/exercise.yaml": "PUBLIC",
+    "my-exercises/exam/solution.md": "SECRET",
+    "my-exercises/exam/cheats/skip.yaml": "SECRET",
+    ".github/pull_request_template.md": "# Not a page",
 }
 MISTAKES = [
     ({"a.md": "[x](gone.md)"}, "a.md: gone.md does not exist"),
@@ -122,6 +126,31 @@ def search_finds_names_inside_expressions(work):
         reader.until("document.querySelector('#mdbook-searchresults a[href^=a]')")
 
 
+def search_lists_the_sections_with_the_most_words_first(work):
+    pages = {"a.md": "# Zombie\n\nzombie zombie", "b/README.md": "# B\n\nAn epoch stops a zombie."}
+    manual = build(write_project(work, pages))
+    links = "[...document.querySelectorAll('#mdbook-searchresults a')]"
+    with Reader((manual / "index.html").as_uri() + "?search=zombie+epoch+absent") as reader:
+        reader.until(f"{links}.length")
+        assert reader.ask(f"{links}.map(it => it.hash)") == ["#b", "#zombie"]
+
+
+def images_and_documents_are_copied(work):
+    files = {"c/a.JPEG": "\0JFIF", "c/b.webp": "RIFF\0", "c/c.pdf": "%PDF", "c/d.SVG": "<svg/>"}
+    links = "".join(f"[x](/{it}) " for it in files)
+    contents = PROJECT[CONTENTS] + "- [Week 1](../../b/Week%201.md)\n"
+    manual = build(write_project(work, files | {CONTENTS: contents, "b/Week 1.md": links}))
+    assert {it: (manual / "source" / it).read_text() for it in files} == files
+    manual_links_lead_to_files(manual)
+
+
+def answers_are_left_out_however_their_heading_is_typed(work):
+    for heading in ("## Reference Answers ", "### reference answer:", "## **Reference answers** ##"):
+        manual = build(write_project(work, {"a.md": f"# A\n\nPUBLIC\n\n{heading}\r\nSECRET\n"}))
+        text = (manual / "a.html").read_text()
+        assert "PUBLIC" in text and "SECRET" not in text, heading
+
+
 def solutions_and_untracked_files_are_not_published(work):
     root = write_project(work, {"a.md": "[All files](.)\n\n## Reference answers\n\nSECRET\n"})
     run("git", "init", cwd=root)
@@ -140,6 +169,9 @@ BUILD_CHECKS = [
     only_a_manual_is_replaced,
     markdown_is_read_as_on_github,
     search_finds_names_inside_expressions,
+    search_lists_the_sections_with_the_most_words_first,
+    images_and_documents_are_copied,
+    answers_are_left_out_however_their_heading_is_typed,
     solutions_and_untracked_files_are_not_published,
     the_projects_manual_builds,
 ]

@@ -7,6 +7,7 @@ import shutil
 import subprocess
 import tempfile
 from pathlib import Path
+from urllib.parse import unquote
 
 from manual_links import CONTENTS, Links, page_address
 from manual_tools import MDBOOK, MDBOOK_VERSION, MERMAID, install_manual_tools
@@ -28,14 +29,14 @@ def summary(tree: SourceTree) -> str:
     for line in tree.text(CONTENTS).splitlines():
         if line.startswith("## "):
             lines.append(f"\n{line[1:]}\n")
-        elif entry := re.match(r"( *\* \[.*?\])\((.*?)\)", line):
-            page = posixpath.normpath(posixpath.join(posixpath.dirname(CONTENTS), entry[2]))
+        elif entry := re.match(r"( *)[-+*] (\[.*?\])\((.*?)\)", line):
+            page = posixpath.normpath(posixpath.join(posixpath.dirname(CONTENTS), unquote(entry[3])))
             if page in placed:
                 errors.append(f"{CONTENTS}: {page} is listed twice")
             elif page not in tree.pages:
                 errors.append(f"{CONTENTS}: {page} is not a page, or Git does not track it")
             placed.add(page)
-            lines.append(f"{entry[1]}({page})")
+            lines.append(f"{entry[1]}* {entry[2]}(<{page}>)")
     errors += [f"{it} has no place; add it to {CONTENTS}" for it in sorted(tree.pages - placed)]
     require_none(errors)
     return "\n".join(lines)
@@ -57,7 +58,8 @@ def render(tree: SourceTree, work: Path) -> Path:
     require_none(result.stderr.decode().splitlines())
     result.check_returncode()
     with (work / "book/searchindex.js").open("ab") as index:
-        index.write(b"\n" + (HERE / "search_names.js").read_bytes())
+        for script in ("search_names.js", "search_ranking.js"):
+            index.write(b"\n" + (HERE / script).read_bytes())
     return work / "book"
 
 

@@ -16,7 +16,6 @@ CONTENTS = "tools/manual/CONTENTS.md"
 # mdBook writes every attribute in double quotes, and escapes the "<" of text and code.
 ADDRESS = re.compile(r'(<\w+\b[^<>]*? (href|src)=")([^"]*)')
 ANCHOR = re.compile(r'<\w+\b[^<>]*? (?:id|name)="([^"]*)"')
-IMAGES = (".png", ".svg", ".jpg", ".gif")
 SOURCE_PAGE = """\
 <!DOCTYPE html>
 <html lang="en" class="light">
@@ -87,7 +86,7 @@ class Links:
                 raise ValueError(f"{link} would be loaded from another host")
             return link
         name = unquote(url.path) or posixpath.basename(page)
-        path = posixpath.normpath(posixpath.join(posixpath.dirname(page), name))
+        path = posixpath.normpath(posixpath.join(posixpath.dirname(page), name).lstrip("/"))
         if path.endswith(".html") and path not in self.tree.files:
             path = path.removesuffix(".html") + ".md"  # as it was before mdBook changed it
         if f"{path}/README.md" in self.tree.pages:
@@ -110,14 +109,15 @@ class Links:
             return page_address(path)
         # Many web hosts hide names that start with a dot.
         address = f"source/{path}".replace("/.", "/dot-")
-        if not path.endswith(IMAGES):
+        is_copied = path in self.tree.files and not self.tree.is_text(path)
+        if not is_copied:
             # Apache would take the "py" of "name.py.html" for a script to run.
             address = address.replace(".", "-") + ".html"
         file = self.site / address
         if file.exists():
             return address
         file.parent.mkdir(parents=True, exist_ok=True)
-        if path.endswith(IMAGES):
+        if is_copied:
             shutil.copyfile(self.tree.root / path, file)
             return address
         body = self.listing(path, address) if path in self.tree.folders else self.code(path)

@@ -4,15 +4,20 @@ The manual lies beside a course that may have been built with --no-solutions, so
 """
 
 import os
-import re
 import subprocess
+import sys
 from pathlib import Path, PurePosixPath
 
-# All of an exercise except what students get, and the tests that solve exercises.
-SOLUTION = re.compile(
-    r"scenarios/exercises/[^/]+/(?!(exercise|scenario|starter)\.yaml$)"
-    r"|tests/(course|grade)/"
-)
+sys.path.append(str(Path(__file__).resolve().parents[1] / "course/site"))
+from bundle import PUBLIC_FILES, split_answers
+
+
+def find_solutions(files: set[str]) -> set[str]:
+    """All of an exercise except what students get, and the tests that solve exercises."""
+    exercises = [it.removesuffix("exercise.yaml") for it in files if it.endswith("/exercise.yaml")]
+    public = {folder + name for folder in exercises for name in PUBLIC_FILES}
+    private = {it for it in files if it.startswith(tuple(exercises))} - public
+    return private | {it for it in files if it.startswith(("tests/course/", "tests/grade/"))}
 
 
 def project_files(root: Path) -> list[str]:
@@ -31,13 +36,19 @@ class SourceTree:
     def __init__(self, root: Path) -> None:
         self.root = root
         files = {it for it in project_files(root) if (root / it).is_file()}
-        self.solutions = set(filter(SOLUTION.match, files))
+        self.solutions = find_solutions(files)
         self.files = files - self.solutions
         self.folders = {str(it) for file in files for it in PurePosixPath(file).parents}
-        self.pages = {it for it in self.files if it.endswith(".md")}
+        # Markdown in a hidden folder belongs to a tool, such as a template in .github.
+        self.pages = {it for it in self.files if it.endswith(".md") and "/." not in f"/{it}"}
 
     def text(self, file: str) -> str:
         return (self.root / file).read_text("utf-8-sig", "replace")
 
+    def is_text(self, file: str) -> bool:
+        """SVG and PDF files can consist of text, but a browser should draw them."""
+        is_drawn = file.lower().endswith((".svg", ".pdf"))
+        return not is_drawn and b"\0" not in (self.root / file).read_bytes()
+
     def page_without_answers(self, page: str) -> str:
-        return self.text(page).partition("\n## Reference answers\n")[0]
+        return split_answers(self.text(page))[0]

@@ -19,6 +19,13 @@ MANUALS = ["scenarios/*.md", "tools/check/README.md"]
 PUBLIC_FILES = ["exercise.yaml", "scenario.yaml", "starter.yaml"]
 SOLUTION_FILES = ["solution.yaml", "solution.md"]
 IMPORT = re.compile(r'^import \{[^}]*\} from "(.*)";\n', re.MULTILINE)
+ANSWERS_HEADING = re.compile(r"\n {0,3}#+[ *]*reference +answers?\b.*\n", re.IGNORECASE)
+
+
+def split_answers(page: str) -> tuple[str, str]:
+    """Returns the text for students, and the reference answers that follow it."""
+    text, *answers = ANSWERS_HEADING.split(page, maxsplit=1)
+    return text, "".join(answers)
 
 
 def package_notices(packages: list[str]) -> str:
@@ -80,7 +87,7 @@ class Bundle:
         for pattern in ["scenarios/course/*.md", *MANUALS]:
             for file in sorted(ROOT.glob(pattern)):
                 path = str(file.relative_to(ROOT))
-                text, _, answers = self.read(file).partition("\n## Reference answers\n")
+                text, answers = split_answers(self.read(file))
                 content["pages"][path] = text
                 if answers and has_solutions:
                     content["answers"][path] = answers

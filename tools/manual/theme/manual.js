@@ -1,3 +1,10 @@
+// The arrow keys scroll a wide table, code block or diagram. mdBook would leave the page instead.
+for (const block of document.querySelectorAll(".table-wrapper, pre > code"))
+  if (block.scrollWidth > block.clientWidth) block.setAttribute("tabindex", "0");
+document.querySelector("main")?.addEventListener("keydown", (event) => {
+  if (event.key.startsWith("Arrow")) event.stopPropagation();
+});
+
 // Draws the page's ```mermaid blocks. Only a page that has one loads the library.
 {
   const blocks = [...document.querySelectorAll("pre:has(> code.language-mermaid)")];
