@@ -44,8 +44,8 @@ class ToolchainFolder:
     def commands(self, program: Dependency) -> dict[str, list[str]]:
         root, tools = self.environment, self.environment / "bin"
         paths = ["-isystem", f"{root}/include", f"-L{root}/lib", f"-Wl,-rpath,{root}/lib"]
-        # Before glibc 2.34, threads, dlopen() and openpty() are in libraries of their own.
-        paths += ["-pthread", "-ldl", "-lutil"]
+        # Before glibc 2.34, threads and dlopen() are in libraries of their own.
+        paths += ["-pthread", "-ldl"]
         gcc = [f"{tools}/{TRIPLET}-g++", *paths]
         clang = [f"{tools}/{program.conda_name}", "--driver-mode=g++", "-Qunused-arguments", *paths]
         clang += [f"--target={TRIPLET}", f"--gcc-toolchain={root}"]
