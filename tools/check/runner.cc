@@ -237,7 +237,7 @@ TrialResult Runner::trial(const Faults& faults, const Knowledge& known,
     if (TrialResult sooner = attempt_trial(faults, known, 2, stop);
         sooner.status == Status::violation)
       result = std::move(sooner);
-  // A program that seeks to the start by itself does so every time, but the client needs a race.
+  // The client's rewind needs a race, so a rewind that repeats counts as the program's own.
   if (result.diagnosis.fits_client_race && known.profile.uses_librdkafka && !options_.is_strict &&
       attempt_trial(faults, known, 1, stop).status == Status::passed)
     result.status = Status::client_defect;

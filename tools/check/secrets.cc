@@ -91,9 +91,8 @@ std::string without_secrets(std::string_view text) {
 }
 
 std::vector<std::string> shown_command(std::vector<std::string> words, const Options& options) {
-  const std::string commands = options.setup_command + options.teardown_command +
-                               options.verify_command + options.normalize_command;
-  if (options.dependencies.empty() && commands.empty() && !options.judges_outside_state())
+  if (!options.has_outside_state() && options.teardown_command.empty() &&
+      options.verify_command.empty() && options.normalize_command.empty())
     return words;
   bool is_secret = false;
   for (std::string& word : words) {
