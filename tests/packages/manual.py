@@ -30,6 +30,7 @@ PROJECT = {
     "scenarios/exercises/x/exercise.yaml": "PUBLIC",
     "scenarios/exercises/x/solution.md": "SECRET",
     "scenarios/exercises/x/alternatives/other.yaml": "SECRET",
+    "scenarios/exercises/draft/solution.yaml": "SECRET",
     "my-exercises/exam/exercise.yaml": "PUBLIC",
     "my-exercises/exam/solution.md": "SECRET",
     "my-exercises/exam/cheats/skip.yaml": "SECRET",

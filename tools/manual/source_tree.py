@@ -15,6 +15,8 @@ from bundle import PUBLIC_FILES, split_answers
 def find_solutions(files: set[str]) -> set[str]:
     """All of an exercise except what students get, and the tests that solve exercises."""
     exercises = [it.removesuffix("exercise.yaml") for it in files if it.endswith("/exercise.yaml")]
+    nested = [it for it in files if it.startswith("scenarios/exercises/") and it.count("/") > 2]
+    exercises += {"/".join(it.split("/")[:3]) + "/" for it in nested}  # even without exercise.yaml
     public = {folder + name for folder in exercises for name in PUBLIC_FILES}
     private = {it for it in files if it.startswith(tuple(exercises))} - public
     return private | {it for it in files if it.startswith(("tests/course/", "tests/grade/"))}
