@@ -401,6 +401,7 @@ def a_broker_that_starts_later(world):
     assert torture.poll() is None, torture.communicate()
     cluster = ClusterProcess(world.fencepost, port=int(where.rsplit(":", 1)[1]))
     said = torture.stdout.readline()
+    assert said, torture.communicate()
     topic = re.match(r"topics (\S+) and ", said).group(1)
     described = subprocess.run(
         [world.fencepost, "txn", "describe-producers", "--topic", topic, "--partition", "0",

@@ -70,6 +70,52 @@ struct InputRun {
   }
 };
 
+// Its first connections fail.
+class LateNetwork : public client::Transport {
+ public:
+  LateNetwork(client::Transport& network, int failures, ErrorKind kind = ErrorKind::cannot_connect)
+      : network_(network), failures_(failures), kind_(kind) {}
+
+  client::Task<std::unique_ptr<client::Channel>> connect(std::string host, int port) override {
+    if (++attempts_ <= failures_) co_return Error{kind_, "no connection"};
+    co_return co_await network_.connect(std::move(host), port);
+  }
+  [[nodiscard]] int attempts() const { return attempts_; }
+
+ private:
+  client::Transport& network_;
+  int failures_;
+  ErrorKind kind_;
+  int attempts_ = 0;
+};
+
+TEST_CASE("A broker is reached, between whichever two connections it starts", "[torture]") {
+  tests::LiveCluster live(tests::start_cluster({}));
+  for (int failures = 0; failures < 12; ++failures) {
+    INFO(failures);
+    LateNetwork network(live.world->network(), failures);
+    client::ClusterClient client(network, live.world->clock(), live.world->bootstrap());
+    CHECK(live.run(wait_for_broker(client, network, live.world->bootstrap())).ok());
+    CHECK(network.attempts() > failures);
+  }
+}
+
+TEST_CASE("Only a closed port is retried until the request timeout", "[torture]") {
+  tests::LiveCluster live(tests::start_cluster({}));
+  const bool is_open = GENERATE(false, true);
+  const bool is_login_refused = GENERATE(false, true) && is_open;
+  LateNetwork network(live.world->network(), 100'000,
+                      is_login_refused ? ErrorKind::refused : ErrorKind::cannot_connect);
+  client::ClusterClient client(network, live.world->clock(), live.world->bootstrap());
+  client::Transport& probe = is_open ? live.world->network() : network;
+  const Instant expected_end = live.world->clock().now() +
+                               (is_open ? Duration() : client.options().connection.request_timeout);
+  CHECK(!live.run(wait_for_broker(client, probe, live.world->bootstrap())).ok());
+  CHECK(live.world->clock().now() >= expected_end);
+  CHECK(live.world->clock().now() < expected_end + seconds(1));
+  if (is_login_refused) CHECK(network.attempts() == 1);
+}
+
 TEST_CASE("A sound cluster keeps every acknowledgement through a restart", "[torture]") {
   for (const tests::DrawnCluster& drawn : tests::drawn_clusters(4)) {
     INFO(to_string(drawn));

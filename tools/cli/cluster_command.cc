@@ -105,30 +105,6 @@ std::unique_ptr<client::ClusterClient> ClusterCommand::make_client() {
                                                  cluster_->options());
 }
 
-client::Task<bool> ClusterCommand::is_anyone_listening() {
-  for (const client::Address& address : access_.bootstrap) {
-    std::string host = address.host;
-    Result<std::unique_ptr<client::Channel>> channel =
-        co_await access_.bare_transport.connect(std::move(host), address.port);
-    if (channel.ok()) co_return true;
-  }
-  co_return false;
-}
-
-client::Task<void> ClusterCommand::wait_for_broker() {
-  constexpr Duration pause = milliseconds(200);
-  const Instant deadline = clock_.now() + cluster_->options().connection.request_timeout;
-  while (true) {
-    Result<std::shared_ptr<client::Connection>> connection = co_await cluster_->any_connection();
-    if (connection.ok()) co_return Result<void>();
-    if (clock_.now() >= deadline) co_return connection.error();
-    // Who listens and is of no use, as without the right password, will not be in a moment either.
-    Result<bool> listens = co_await is_anyone_listening();
-    if (listens.ok() && *listens) co_return connection.error();
-    co_await clock_.sleep_until(clock_.now() + pause);
-  }
-}
-
 void ClusterCommand::listen_for_signals() {
   auto signals = std::make_shared<asio::signal_set>(io_, SIGINT, SIGTERM);
   signals->async_wait([this](const asio::error_code& error, int) {

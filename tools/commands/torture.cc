@@ -253,7 +253,10 @@ asio::awaitable<void> keep_producing(Torture* torture) {
 }
 
 Task<TortureTimeouts> prepare(Torture* torture) {
-  Result<void> reached = co_await torture->command.wait_for_broker();
+  const ClusterAccess& access = torture->command.access();
+  client::TcpTransport probe = access.bare_transport;
+  Result<void> reached =
+      co_await wait_for_broker(torture->command.cluster(), probe, access.bootstrap);
   if (!reached) co_return reached.error();
   co_return co_await prepare_cluster(torture->command.cluster(), torture->topics,
                                      torture->options.protocol == "consumer");

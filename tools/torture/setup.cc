@@ -24,7 +24,38 @@ TortureTimeouts timeouts_on(const scenario::ClusterOffer& offer, bool has_consum
   return timeouts;
 }
 
+asio::awaitable<bool> is_anyone_listening(client::Transport& probe,
+                                          const std::vector<client::Address>& addresses) {
+  for (const client::Address& address : addresses) {
+    std::string host = address.host;
+    const Result<std::unique_ptr<client::Channel>> channel =
+        co_await probe.connect(std::move(host), address.port);
+    if (channel.ok()) co_return true;
+  }
+  co_return false;
+}
+
 }  // namespace
+
+// A failure at an open port, as with the wrong security.protocol, is final. That holds only if the
+// port was open before the attempt, because a broker can start between an attempt and the probe.
+client::Task<void> wait_for_broker(client::ClusterClient& cluster, client::Transport& probe,
+                                   std::vector<client::Address> bootstrap) {
+  constexpr Duration backoff = milliseconds(200);
+  client::Clock& clock = cluster.clock();
+  const Instant deadline = clock.now() + cluster.options().connection.request_timeout;
+  bool was_listening = false;
+  while (true) {
+    const Result<std::shared_ptr<client::Connection>> connection =
+        co_await cluster.any_connection();
+    if (connection.ok()) co_return Result<void>();
+    // A repeated login with a wrong password could lock the account.
+    if (was_listening || connection.error().kind == ErrorKind::refused || clock.now() >= deadline)
+      co_return connection.error();
+    was_listening = co_await is_anyone_listening(probe, bootstrap);
+    if (!was_listening) co_await clock.sleep_until(clock.now() + backoff);
+  }
+}
 
 client::Task<TortureTimeouts> prepare_cluster(client::ClusterClient& cluster, TortureTopics topics,
                                               bool has_consumer_protocol) {

@@ -15,6 +15,12 @@ struct TortureTimeouts {
   std::string replication = {};  // for people: the topics' replicas, and the brokers that are up
 };
 
+// Waits until a broker responds. While nothing listens at the bootstrap addresses, the cluster may
+// be starting, so it retries for one request timeout. `probe` connects without TLS.
+// Errors: those of the last attempt to connect.
+client::Task<void> wait_for_broker(client::ClusterClient& cluster, client::Transport& probe,
+                                   std::vector<client::Address> bootstrap);
+
 // Errors: refused, with the remedy, if the user cannot have topics, transactions or a group; those
 // of create_usable_topics().
 client::Task<TortureTimeouts> prepare_cluster(client::ClusterClient& cluster, TortureTopics topics,
