@@ -230,6 +230,8 @@ const std::initializer_list<RuleExample> rule_examples = {
      "fetch, sql INSERT-a[| open], sql INSERT-b unsent, A2 fetch, sql INSERT-a, commit"},
     {"skipped-on-redelivery", "lost",
      "fetch, write txn gone, A2 fetch, [|write txn refused, ]offsets, end"},
+    {"skipped-on-redelivery", "lost",
+     "fault [kill|burst+kill], fetch, call get other refused, A2 fetch, commit"},
     {"stale-write", "wrong row stale", "fetch, B1 fetch, call, A1 call older[| refused]"},
     {"stale-write", "wrong row stale", "fetch, call, call older, [|call, ]commit"},
     {"source-resends", "twice source", "write[| refused], A2 write"},

@@ -345,6 +345,8 @@ Cause rules::skipped_on_redelivery(const Journey& it) {
   if (failure != nullptr ? !is_redelivered_after(it, *failure)
                          : it.symptom != Symptom::missing || !it.is_certain)
     return std::nullopt;
+  // In a burst, a full queue may have dropped a record that was never seen to leave the program.
+  if (it.handoffs.empty() && has_action(it.run->faults, Action::burst)) return std::nullopt;
   // If the second process was disturbed too, it may only have committed early.
   const SharedEntry disturbance = it.find(it.fetches.back(), {}, [&](const Entry& entry) {
     return entry.kind == EntryKind::fault && entry.process == it.commit->process;
