@@ -309,6 +309,13 @@ def long_dropped_buffer_before_slow_writes():
     assert "lost" in api_service("drops-buffer slow-calls", "--only busy+restart", 1)["summary"]
 
 
+def long_dropped_buffer_behind_long_poll():
+    """The service polls until its buffer is due, so it notices SIGTERM earlier only if a record arrives."""
+    options = ["--wrong=9108", "--depths=quick", "--options=--only busy+restart"]
+    output = run([relay()[0], "-B", HERE / "generated/measure.py", FENCEPOST, *options], 0)
+    assert "(upsert, drops-buffer-at-shutdown)" in output and "1 cause true" in output, output
+
+
 def long_every_step():
     report = api_service("steps new-key", "--quick --only 'error=504:*'", 1)
     assert causes(report) == ["passed"] * 3 + ["response-lost", "passed"], report

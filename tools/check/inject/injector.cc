@@ -52,7 +52,7 @@ Injection inject(Testbed& testbed, const Faults& trial, std::size_t index,
   if (has_trait(fault.action, Trait::rebalances))
     second.prepare_rebalance();
   else if (it.is_busy)
-    make_busy(testbed, trap);
+    make_busy(testbed, trap, fault.action);
   // New input could overwrite the record that the first fault has sent towards this write.
   const Profile& known = *testbed.setup().known;
   const bool is_due = index > 0 && leads_to(trial[index - 1], fault, known) &&

@@ -31,6 +31,8 @@ void acts::let_consumer_start(Strike& it) {
 
 bool acts::restart(Strike& it) {
   it.bed.supervisor().terminate(Slot::a);
+  // Without a new record, a program may stay in its poll until the buffer is due, and write it.
+  if (it.is_busy) it.bed.feed_untouched(1);
   if (it.held) it.bed.wait_at_most(200ms);
   return true;
 }

@@ -65,7 +65,7 @@ bool SecondInstance::rebalance(bool is_busy) {
            (held &&
             (is_heartbeat(held->request.api_key) || bed_.gateway().blocks_group_request(held)));
   });
-  if (is_busy) make_busy(bed_, trap_);
+  if (is_busy) make_busy(bed_, trap_, fault_.action);
   notice_.is_held = false;
   bed_.gateway().step(0s);
   bed_.wait_at_most(300ms, is_done);

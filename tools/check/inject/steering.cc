@@ -85,14 +85,14 @@ bool Trap::spring(const Fault& fault, bool is_due) {
 }
 
 // Writing takes time, in which a quick program would finish the records of the first partition.
-void Trap::deliver_wave(Duration patience, bool is_whole) {
+void Trap::deliver_wave(Duration patience, std::optional<std::size_t> count) {
   aim_ = Aim({Phase::after,
               bed_.setup().known->is_share_consumer() ? ApiKey::share_fetch : ApiKey::fetch});
   is_stalling_ = true;
-  if (is_whole || bed_.fed().waves < 2 || bed_.waves_left() < 2)
+  if (!count || bed_.fed().waves < 2 || bed_.waves_left() < 2)
     bed_.feed_spare_wave();
   else
-    bed_.feed_records(3);
+    bed_.feed_records(*count);
   is_stalling_ = false;
   bed_.gateway().step(0s);
   bed_.hold_for(patience, [this] { return bed_.fed().is_fetched; });
@@ -100,7 +100,7 @@ void Trap::deliver_wave(Duration patience, bool is_whole) {
 
 // Waves follow each other ever more closely, because a record may spend most of that time in the
 // client, or in a buffer, or be done long before its commit.
-void make_busy(Testbed& bed, Trap& trap) {
+void make_busy(Testbed& bed, Trap& trap, Action fault) {
   constexpr Duration lead_min = 2ms;
   const Supervisor& supervisor = bed.supervisor();
   const Duration paused = supervisor.paused_for();
@@ -108,7 +108,10 @@ void make_busy(Testbed& bed, Trap& trap) {
   // A slow program that is working on whole waves polls nothing, so its buffer would be empty.
   const bool is_brief = bed.setup().effort > 1 && lead >= 40ms;
   if (bed.setup().effort > 1) lead = std::min<Duration>(lead / 8, 15ms);
-  trap.deliver_wave(1s + bed.standing().latency(), !is_brief);
+  bed.forget_touched_keys();
+  // Three records leave even a small buffer unfilled. A restart sends the third after its signal.
+  const std::size_t few = fault == Action::restart ? 2 : 3;
+  trap.deliver_wave(1s + bed.standing().latency(), is_brief ? std::optional(few) : std::nullopt);
   const Instant end = bed.gateway().now() + lead;
   for (lead /= 5; !is_brief && lead >= lead_min && bed.waves_left() > 2; lead /= 5) {
     bed.hold_for(end - lead - bed.gateway().now());

@@ -17,8 +17,8 @@ class Trap {
   // Feeds spare input until the request or the write to a file comes. False if it never does.
   // `is_due`: an earlier fault has brought it about, so it needs no input at first.
   bool spring(const Fault& fault, bool is_due = false);
-  // Feeds a spare wave, or a few of its records, and returns once the program has been sent some.
-  void deliver_wave(Duration patience, bool is_whole = true);
+  // Feeds a spare wave, or `count` of its records, and returns once the program has been sent some.
+  void deliver_wave(Duration patience, std::optional<std::size_t> count = {});
   // Null after release().
   [[nodiscard]] const SharedEntry& held() const { return held_; }
   void release() { held_.reset(); }
@@ -37,7 +37,7 @@ class Trap {
 };
 
 // Returns when the program is halfway to its first write for new input, or else to its result.
-void make_busy(Testbed& bed, Trap& trap);
+void make_busy(Testbed& bed, Trap& trap, Action fault);
 
 // How long to wait for what a client learns from its next heartbeat.
 Duration heartbeat_patience(const Testbed& bed);

@@ -183,6 +183,14 @@ void Testbed::feed_spare_wave(Duration lag, const Condition& is_urgent) {
     feed_records(setup_.input.at(feed_.waves).records.size(), WaveMode::plain, lag, is_urgent);
 }
 
+void Testbed::feed_untouched(std::size_t count) {
+  if (count == 0 || waves_left() < 2) return;
+  const Wave& wave = setup_.input.at(feed_.waves);
+  if (setup_.known->may_overwrite)
+    count = std::min(count, count_until_key_recurs(wave, feed_.taken, touched_));
+  if (count > 0) feed_records(count);
+}
+
 void Testbed::end_input() {
   feed_.waves = setup_.input.size();
   feed_.taken = 0;
@@ -355,13 +363,8 @@ std::string Testbed::pending_topic() const {
 }
 
 void Testbed::step(Duration wait) {
-  if (flow_ && waves_left() > 2) {
-    const Wave& wave = setup_.input.at(feed_.waves);
-    std::size_t count = flow_->take_due(supervisor_.now(), wave.records.size());
-    if (count > 0 && setup_.known->may_overwrite)
-      count = std::min(count, count_until_key_recurs(wave, feed_.taken, touched_));
-    if (count > 0) feed_records(count);
-  }
+  if (flow_ && waves_left() > 2)
+    feed_untouched(flow_->take_due(supervisor_.now(), setup_.input.at(feed_.waves).records.size()));
   gateway_.step(wait);
   kill_at_early_commit();
   if (const Result<void> updated = supervisor_.update(); !updated)

@@ -83,11 +83,15 @@ class Testbed {
   // Feeds at most the rest of the next wave.
   void feed_records(std::size_t count, WaveMode mode = WaveMode::plain, Duration lag = {},
                     const Condition& is_urgent = {});
+  // The same from a spare wave. It stops ahead of a record that could overwrite one which the fault
+  // may have damaged.
+  void feed_untouched(std::size_t count);
+  // Declares that the next fault aims only at input from now on.
+  void forget_touched_keys() { touched_.clear(); }
   void feed_rest();
   // The remaining waves are never fed.
   void end_input();
-  // While it is on, spare input trickles in during every wait. Two waves are kept for later.
-  // It stops ahead of a record that could overwrite one which the fault may have damaged.
+  // While it is on, feed_untouched() adds input during every wait. Two waves are kept for later.
   void set_flow(bool is_on);
   void end_input_transaction(bool is_commit);
 
