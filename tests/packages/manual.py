@@ -46,6 +46,7 @@ MISTAKES = [
     ({"a.md": "![x](https://example.org/x.png)"}, "another host"),
     ({"a.md": "Name the <topic> here."}, "`<topic>` found in `a.md`"),
     ({"a.md": "[x](scenarios/exercises/x/solution.md)"}, "gives away a solution"),
+    ({"a.md": "[x](c)", "c/a.b.txt": "1", "c/a-b.txt": "2"}, "would both become"),
     ({"c/new.md": "# New"}, "c/new.md has no place"),
     ({CONTENTS: PROJECT[CONTENTS] + "* [C](../../c.md)"}, "c.md is not a page"),
     ({CONTENTS: PROJECT[CONTENTS] + "* [A](../../a.md)"}, "a.md is listed twice"),

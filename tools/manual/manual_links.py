@@ -52,6 +52,7 @@ class Links:
         self.tree, self.site, self.has_course = tree, site, has_course
         self.rendered = {it: (site / page_address(it)).read_text("utf-8") for it in tree.pages}
         self.anchors = {page: set(ANCHOR.findall(text)) for page, text in self.rendered.items()}
+        self.published: dict[str, str] = {}  # the path behind each address
 
     def finish_page(self, page: str) -> list[str]:
         """Rewrites the page's links, and returns a line for each broken one."""
@@ -114,8 +115,11 @@ class Links:
             # Apache would take the "py" of "name.py.html" for a script to run.
             address = address.replace(".", "-") + ".html"
         file = self.site / address
-        if file.exists():
+        if address in self.published:
+            if (other := self.published[address]) != path:
+                raise ValueError(f"{path} and {other} would both become {address}; rename one")
             return address
+        self.published[address] = path
         file.parent.mkdir(parents=True, exist_ok=True)
         if is_copied:
             shutil.copyfile(self.tree.root / path, file)
