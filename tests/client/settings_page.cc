@@ -17,16 +17,17 @@ constexpr const char* introduction = R"(# Client settings
 Settings have the names of Java's client and of librdkafka. Of the names in one row, the one set last wins.
 [REFERENCE.md](REFERENCE.md) describes property files, key stores and OAuth.
 
-| Role | Who | An [unsupported](#unsupported) setting | Another Kafka setting that it does not read |
+| Role | Who | An [unsupported](#unsupported) setting | Any other Kafka setting that the role does not use |
 |---|---|---|---|
 | producer, consumer, session, admin | `Producer`, `Consumer`, `ExactlyOnceSession`, `Admin` | Refused; one error names them all | Ignored, so they can share a file. One warning names those [without effect](#without-effect) |
 | processor | `Processor`, `fencepost worker` | Named in a warning | Named in a warning |
 | command | The other commands, `Configuration` | Ignored | Ignored |
 
-A wrong value is an error, with one exception. librdkafka accepts some values that Java does not.
-So if a fetch or metadata setting is given by librdkafka's name, such as `fetch.wait.max.ms`, a Processor warns about a wrong value, and uses the default.
+An invalid value is an error. The exception is a Processor's fetch or metadata setting under librdkafka's name, such as `fetch.wait.max.ms`.
+There the Processor warns and uses the default, because librdkafka accepts some values that Java does not.
 
-Some rows give a default for the Processor although it is not among their roles. It always behaves that way, and warns about any other value.
+If a row has a `processor:` default but no `processor` under Roles, that value is fixed. For example, a Processor always uses
+`allow.auto.create.topics=false`, and warns about any other value.
 )";
 
 constexpr const char* unsupported_heading = R"(
