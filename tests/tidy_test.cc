@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 #include <sstream>
+#include <utility>
 
 #include "tests/source_text.h"
 
@@ -58,6 +59,18 @@ const std::map<std::string, std::vector<std::set<std::string>>> floors = {
          {"faults"},
          {"cli"},
          {"process"},
+     }},
+    {"tools/scenario",
+     {
+         {"explore", "kafka", "labs", "page"},
+         {"run"},
+         {"guest", "verdict"},
+         {"report"},
+         {"stage"},
+         {"verbs"},
+         {"parse", "view"},
+         {"properties", "traffic"},
+         {"language"},
      }},
     {"client",
      {
@@ -190,16 +203,24 @@ std::string part_of(const std::string& path, int index) {
   return *std::next(parts.begin(), index);
 }
 
-std::optional<std::size_t> floor_of(const std::string& path) {
-  const auto& all = floors.at(part_of(path, 0));
+std::string room_of(const std::string& folder, const std::string& path) {
+  return part_of(path.substr(folder.size() + 1), 0);
+}
+
+std::optional<std::size_t> floor_of(const std::string& folder, const std::string& path) {
+  const auto& all = floors.at(folder);
   for (std::size_t floor = 0; floor < all.size(); ++floor)
-    if (all[floor].contains(part_of(path, 1))) return floor;
+    if (all[floor].contains(room_of(folder, path))) return floor;
   return std::nullopt;
 }
 
 bool keeps_to_floors(const std::string& source, const std::string& included) {
-  if (part_of(source, 0) != part_of(included, 0)) return true;
-  return part_of(source, 1) == part_of(included, 1) || floor_of(source) < floor_of(included);
+  return std::ranges::all_of(floors, [&](const auto& it) {
+    const std::string& folder = it.first;
+    if (!source.starts_with(folder + "/") || !included.starts_with(folder + "/")) return true;
+    return room_of(folder, source) == room_of(folder, included) ||
+           floor_of(folder, source) < floor_of(folder, included);
+  });
 }
 
 // Every violation in one message: a test that shows one at a time is no help.
@@ -227,11 +248,12 @@ TEST_CASE("Includes follow the arrows between the folders", "[tidy]") {
   require_none(violations);
 }
 
-TEST_CASE("Includes within client, fencing, tools and minibroker point to lower floors", "[tidy]") {
+TEST_CASE("Includes within a folder that has floors point to lower floors", "[tidy]") {
   std::vector<std::string> violations;
   for (const SourceFile& source : sources()) {
-    if (!floors.contains(part_of(source.path, 0))) continue;
-    if (!floor_of(source.path)) violations.push_back(source.path + " is on no floor");
+    for (const auto& [folder, all] : floors)
+      if (source.path.starts_with(folder + "/") && !floor_of(folder, source.path))
+        violations.push_back(source.path + " is on no floor");
     for (const std::string& include : includes_of(source.text)) {
       if (!include.starts_with('"')) continue;
       if (!keeps_to_floors(source.path, include.substr(1, include.size() - 2)))
@@ -272,6 +294,36 @@ TEST_CASE("Includes between the parts of check point down", "[tidy]") {
       if (source.path.starts_with("tools/check/") && include.starts_with("\"tools/check/") &&
           rank(include) > rank(source.path))
         violations.push_back(source.path + " includes " + include);
+  require_none(violations);
+}
+
+TEST_CASE("No verb is recognized by its name", "[tidy]") {
+  std::vector<std::string> violations;
+  for (const SourceFile& source : sources())
+    for (const char* comparison :
+         {"verb->name == \"", "verb->name != \"", "verb.name == \"", "verb.name != \""})
+      if (source.folder == "tools" && source.text.find(comparison) != std::string::npos)
+        violations.push_back(source.path + " needs a trait from verb_traits.h");
+  require_none(violations);
+}
+
+// CONTRIBUTING.md explains the attribute.
+TEST_CASE("A struct that guards one member against GCC 12 guards all that own memory", "[tidy]") {
+  std::vector<std::string> violations;
+  for (const SourceFile& source : sources()) {
+    std::vector<std::string> unguarded;
+    bool is_guarded = false;
+    for (const std::string& line : lines_of(source.text)) {
+      is_guarded |= line.starts_with("  [[no_unique_address]]");
+      for (const std::string type : {"string ", "string>", "vector<", "map<", "set<", "function<"})
+        if (line.starts_with("  std::" + type) || line.starts_with("  std::optional<std::" + type))
+          unguarded.push_back(source.path + " needs [[no_unique_address]] on" + line);
+      if (line.empty() || line.starts_with(' ')) continue;
+      if (std::exchange(is_guarded, false))
+        violations.insert(violations.end(), unguarded.begin(), unguarded.end());
+      unguarded.clear();
+    }
+  }
   require_none(violations);
 }
 
@@ -451,6 +503,8 @@ TEST_CASE("An include may not point up or sideways", "[tidy]") {
   CHECK(keeps_to_floors("tools/check/runner.cc", "tools/check/run/trial.h"));
   CHECK_FALSE(keeps_to_floors("tools/cli/table.cc", "tools/commands/run.h"));
   CHECK_FALSE(keeps_to_floors("tools/check/runner.cc", "tools/txn/tables.h"));
+  CHECK(keeps_to_floors("tools/scenario/run/engine.cc", "tools/scenario/stage/stage.h"));
+  CHECK_FALSE(keeps_to_floors("tools/scenario/stage/stage.h", "tools/scenario/run/engine.h"));
   CHECK_FALSE(keeps_to_floors("minibroker/era.h", "minibroker/cluster.h"));
   CHECK_FALSE(keeps_to_floors("tools/check/runner.cc", "tools/unlisted/part.h"));
 }

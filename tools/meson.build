@@ -10,28 +10,28 @@ subdir('faults')
 subdir('simulation')
 subdir('real_cluster')
 
-scenario_sources = real_cluster_sources + files(
-  'scenario/engine.cc',
-  'scenario/parser.cc',
-)
-subdir('scenario/parse')
-subdir('scenario/verbs')
-subdir('scenario/request')
-subdir('scenario/run')
-subdir('scenario/report')
+scenario_sources = real_cluster_sources
+subdir('scenario/language')
+subdir('scenario/language/request')
 subdir('scenario/properties')
+subdir('scenario/parse')
+subdir('scenario/traffic')
 subdir('scenario/view')
-subdir('scenario/explore')
-subdir('scenario/kafka')
+subdir('scenario/verbs')
+subdir('scenario/stage')
+subdir('scenario/report')
 subdir('scenario/guest')
 subdir('scenario/verdict')
+subdir('scenario/run')
+subdir('scenario/explore')
+subdir('scenario/kafka')
 scenario_dependencies = [minibroker_server, client, fencing, real_cluster_dependencies,
   dependency('fmt'), dependency('yaml-cpp', version: oldest['yaml-cpp']),
   dependency('nlohmann_json'), dependency('re2')]
 # The tables have names of their own for the types of arguments.
-verbs_sources = files('scenario/verbs/actor_verb_table.cc', 'scenario/verbs/verbs.cc',
-  'scenario/verbs/operator_verb_table.cc', 'scenario/verbs/processor_verb_table.cc',
-  'scenario/verbs/world_verb_table.cc')
+verbs_sources = files('scenario/language/actor_verb_table.cc', 'scenario/language/verbs.cc',
+  'scenario/language/operator_verb_table.cc', 'scenario/language/processor_verb_table.cc',
+  'scenario/language/world_verb_table.cc')
 verbs_lib = static_library('verbs', verbs_sources, dependencies: scenario_dependencies)
 scenario_lib = static_library('scenario', scenario_sources, link_with: verbs_lib, cpp_args: cold,
   dependencies: scenario_dependencies, override_options: hardly_optimised)

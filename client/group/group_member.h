@@ -30,9 +30,9 @@ enum class Assignor {
 };
 
 struct GroupMemberOptions {
-  std::string group_id;
-  std::vector<std::string> topics;
-  std::optional<std::string> group_instance_id = std::nullopt;
+  [[no_unique_address]] std::string group_id;
+  [[no_unique_address]] std::vector<std::string> topics;
+  [[no_unique_address]] std::optional<std::string> group_instance_id = std::nullopt;
   Duration session_timeout = std::chrono::seconds(45);
   Duration rebalance_timeout = std::chrono::minutes(5);
   Assignor assignor = Assignor::range;

@@ -9,7 +9,7 @@
 
 #include "protocol/base/check.h"
 #include "tools/scenario/explore/explorer.h"
-#include "tools/scenario/parser.h"
+#include "tools/scenario/parse/parser.h"
 
 namespace fencepost::scenario {
 namespace {

@@ -9,7 +9,7 @@ endforeach
 # Coverage in the whole library would slow down every sanitized test.
 parsers = {
   'control': ['minibroker/server/control', ['access', 'api', 'checks', 'fault_routes', 'fields', 'world_routes']],
-  'scenario': ['tools/scenario', ['parse/document', 'parse/parse_explore', 'parse/parse_header', 'parse/parse_steps', 'parser', 'parse/values', '../cli/scalars']],
+  'scenario': ['tools/scenario', ['language/document', 'parse/parse_explore', 'parse/parse_header', 'parse/parse_steps', 'parse/parser', 'language/values', '../cli/scalars']],
   'jaas': ['client/settings', ['jaas']],
   'jks': ['client/settings', ['jks']],
   'properties': ['client/settings', ['properties', '../../client/text/text_file']],

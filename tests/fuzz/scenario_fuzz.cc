@@ -3,7 +3,7 @@
 #include <string>
 
 #include "protocol/base/check.h"
-#include "tools/scenario/parser.h"
+#include "tools/scenario/parse/parser.h"
 
 // NOLINTNEXTLINE(readability-identifier-naming): libFuzzer's name
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -12,7 +12,7 @@
 #include "tools/conform/match.h"
 #include "tools/conform/opponent.h"
 #include "tools/scenario/guest/guest_cleanup.h"
-#include "tools/scenario/parser.h"
+#include "tools/scenario/parse/parser.h"
 
 namespace fencepost::conform {
 namespace {

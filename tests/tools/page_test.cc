@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "tests/tools/scenario/scenario_text.h"
-#include "tools/scenario/engine.h"
+#include "tools/scenario/run/engine.h"
 
 #include "tests/catch.h"
 

@@ -2,7 +2,7 @@
 #include "tools/faults/vocabulary.h"
 
 #include "tests/catch.h"
-#include "tools/scenario/verbs/verbs.h"
+#include "tools/scenario/language/verbs.h"
 
 namespace fencepost::tools {
 

@@ -13,7 +13,7 @@
 #include "tools/check/program/deployment.h"
 #include "tools/cli/scalars.h"
 #include "tools/faults/vocabulary.h"
-#include "tools/scenario/parse/settings.h"
+#include "tools/scenario/language/settings.h"
 
 namespace fencepost::check {
 

@@ -27,7 +27,7 @@
 #include "tools/conform/opponent.h"
 #include "tools/scenario/guest/guest_command.h"
 #include "tools/scenario/labs/scenario_files.h"
-#include "tools/scenario/parse/settings.h"
+#include "tools/scenario/language/settings.h"
 
 namespace fencepost::tools {
 

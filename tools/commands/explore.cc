@@ -22,7 +22,7 @@
 #include "tools/scenario/explore/explorer.h"
 #include "tools/scenario/explore/progress.h"
 #include "tools/scenario/labs/scenario_files.h"
-#include "tools/scenario/parse/settings.h"
+#include "tools/scenario/language/settings.h"
 
 namespace fencepost::tools {
 

@@ -19,7 +19,7 @@
 #include "tools/course/grade/batch/roster.h"
 #include "tools/course/grade/batch/submission_list.h"
 #include "tools/scenario/labs/scenario_files.h"
-#include "tools/scenario/parse/values.h"
+#include "tools/scenario/language/values.h"
 
 namespace fencepost::tools {
 

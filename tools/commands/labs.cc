@@ -16,7 +16,7 @@
 #include "tools/scenario/labs/copy.h"
 #include "tools/scenario/labs/lookup.h"
 #include "tools/scenario/labs/scenario_files.h"
-#include "tools/scenario/parser.h"
+#include "tools/scenario/parse/parser.h"
 
 namespace fencepost::tools {
 

@@ -14,7 +14,7 @@
 #include "tools/cli/complain.h"
 #include "tools/cli/exit_code.h"
 #include "tools/cli/table.h"
-#include "tools/scenario/parse/values.h"
+#include "tools/scenario/language/values.h"
 #include "tools/txn/blocker_report.h"
 #include "tools/txn/findings.h"
 #include "tools/txn/group_report.h"

@@ -19,7 +19,7 @@
 #include "tools/cli/exit_code.h"
 #include "tools/cli/output_file.h"
 #include "tools/cli/topics.h"
-#include "tools/scenario/parse/values.h"
+#include "tools/scenario/language/values.h"
 
 namespace fencepost::tools {
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "tools/cli/cluster_command.h"
-#include "tools/scenario/engine.h"
-#include "tools/scenario/verdict/variant_result.h"
+#include "tools/scenario/report/variant_result.h"
+#include "tools/scenario/run/engine.h"
 
 namespace fencepost::tools {
 

@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-#include "tools/scenario/verdict/variant_result.h"
+#include "tools/scenario/report/variant_result.h"
 
 namespace fencepost::tools {
 

@@ -15,7 +15,7 @@
 #include "tools/cli/cluster_command.h"
 #include "tools/cli/exit_code.h"
 #include "tools/faults/proxy.h"
-#include "tools/scenario/parse/values.h"
+#include "tools/scenario/language/values.h"
 #include "tools/torture/audit.h"
 #include "tools/torture/options.h"
 #include "tools/torture/outages.h"

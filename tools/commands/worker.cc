@@ -14,7 +14,7 @@
 #include "tools/cli/cluster_command.h"
 #include "tools/cli/exit_code.h"
 #include "tools/process/this_process.h"
-#include "tools/scenario/parse/values.h"
+#include "tools/scenario/language/values.h"
 #include "tools/worker/status_server.h"
 
 namespace fencepost::tools {

@@ -9,7 +9,7 @@
 #include "tools/cli/read_input.h"
 #include "tools/conform/degraded_side.h"
 #include "tools/scenario/kafka/cluster_pool.h"
-#include "tools/scenario/parse/settings.h"
+#include "tools/scenario/language/settings.h"
 
 namespace fencepost::conform {
 

@@ -5,9 +5,9 @@
 #include <algorithm>
 
 #include "protocol/messages/delete_topics.h"
-#include "tools/scenario/parser.h"
-#include "tools/scenario/run/simulated_faults.h"
+#include "tools/scenario/parse/parser.h"
 #include "tools/scenario/run/world_choice.h"
+#include "tools/scenario/verbs/simulated_faults.h"
 
 namespace fencepost::conform {
 

@@ -9,8 +9,8 @@
 #include "tools/scenario/kafka/failure_program.h"
 #include "tools/scenario/kafka/transcript.h"
 #include "tools/scenario/labs/scenario_files.h"
-#include "tools/scenario/parse/settings.h"
-#include "tools/scenario/parser.h"
+#include "tools/scenario/language/settings.h"
+#include "tools/scenario/parse/parser.h"
 
 namespace fencepost::tools {
 

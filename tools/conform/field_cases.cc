@@ -8,7 +8,7 @@
 
 #include "minibroker/era.h"
 #include "protocol/base/uuid.h"
-#include "tools/scenario/request/message_field.h"
+#include "tools/scenario/language/request/message_field.h"
 
 namespace fencepost::conform {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "tools/scenario/parser.h"
+#include "tools/scenario/parse/parser.h"
 
 namespace fencepost::conform {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "tools/conform/program.h"
-#include "tools/scenario/scenario.h"
+#include "tools/scenario/language/scenario.h"
 
 namespace fencepost::conform {
 

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "tests/generated_cluster.h"
-#include "tools/scenario/scenario.h"
-#include "tools/scenario/verdict/variant_result.h"
+#include "tools/scenario/language/scenario.h"
+#include "tools/scenario/report/variant_result.h"
 
 namespace fencepost::tests {
 

@@ -10,7 +10,7 @@
 #include "tests/tools/guest/guest_run.h"
 #include "tests/tools/scenario/missing_fences.h"
 #include "tests/tools/scenario/scenario_text.h"
-#include "tools/scenario/parser.h"
+#include "tools/scenario/parse/parser.h"
 #include "tools/scenario/run/world_choice.h"
 #include "tools/scenario/verdict/guarantee_verdict.h"
 

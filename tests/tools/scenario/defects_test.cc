@@ -13,7 +13,7 @@
 #include "tests/tools/scenario/missing_fences.h"
 #include "tests/tools/scenario/scenario_text.h"
 #include "tools/scenario/explore/explorer.h"
-#include "tools/scenario/parser.h"
+#include "tools/scenario/parse/parser.h"
 
 #include "tests/catch.h"
 

@@ -1,6 +1,6 @@
 // Scenarios run against the simulated cluster: the course is green and repeatable, and each way in
 // which a run can go wrong is told.
-#include "tools/scenario/engine.h"
+#include "tools/scenario/run/engine.h"
 
 #include <nlohmann/json.hpp>
 
@@ -13,7 +13,7 @@
 
 #include "tests/effort.h"
 #include "tests/tools/scenario/scenario_text.h"
-#include "tools/scenario/parser.h"
+#include "tools/scenario/parse/parser.h"
 
 #include "tests/catch.h"
 

@@ -9,8 +9,8 @@
 #include "tests/tools/scenario/missing_fences.h"
 #include "tests/tools/scenario/scenario_text.h"
 #include "tools/scenario/guest/cluster_offer.h"
-#include "tools/scenario/run/stage.h"
 #include "tools/scenario/run/world_choice.h"
+#include "tools/scenario/stage/stage.h"
 #include "tools/scenario/verdict/guarantee_verdict.h"
 
 #include "tests/catch.h"

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "tools/scenario/run/simulated_faults.h"
-#include "tools/scenario/run/stage.h"
 #include "tools/scenario/run/world_source.h"
+#include "tools/scenario/stage/stage.h"
 #include "tools/scenario/verbs/cluster_steps.h"
+#include "tools/scenario/verbs/simulated_faults.h"
 
 namespace fencepost::scenario {
 

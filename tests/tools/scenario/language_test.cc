@@ -1,6 +1,6 @@
 // Blocks, merge keys, feature levels, and the verbs of relays and operators.
 #include "tests/tools/scenario/scenario_text.h"
-#include "tools/scenario/parser.h"
+#include "tools/scenario/parse/parser.h"
 
 #include "tests/catch.h"
 

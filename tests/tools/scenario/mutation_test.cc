@@ -6,8 +6,8 @@
 #include "protocol/error_code.h"
 #include "tests/effort.h"
 #include "tests/tools/scenario/scenario_text.h"
-#include "tools/scenario/parser.h"
-#include "tools/scenario/run/matching.h"
+#include "tools/scenario/language/matching.h"
+#include "tools/scenario/parse/parser.h"
 
 #include "tests/catch.h"
 

@@ -6,7 +6,7 @@
 #include "minibroker/base/internal_topics.h"
 #include "protocol/base/text.h"
 #include "tests/tools/scenario/hidden_cluster.h"
-#include "tools/scenario/run/stage.h"
+#include "tools/scenario/stage/stage.h"
 #include "tools/scenario/view/cluster_observer.h"
 
 #include "tests/catch.h"

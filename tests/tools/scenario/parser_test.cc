@@ -1,5 +1,5 @@
 // Scenario files: what a good one becomes, and how each kind of mistake is reported.
-#include "tools/scenario/parser.h"
+#include "tools/scenario/parse/parser.h"
 
 #include "tests/tools/scenario/scenario_text.h"
 

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "tests/tools/scenario/scenario_text.h"
-#include "tools/scenario/parser.h"
+#include "tools/scenario/parse/parser.h"
 
 #include "tests/catch.h"
 

@@ -3,7 +3,7 @@
 #include "protocol/base/random.h"
 #include "tests/tools/scenario/hidden_cluster.h"
 #include "tools/scenario/explore/explorer.h"
-#include "tools/scenario/parser.h"
+#include "tools/scenario/parse/parser.h"
 
 #include "tests/catch.h"
 

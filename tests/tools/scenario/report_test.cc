@@ -4,7 +4,7 @@
 #include "tests/tools/scenario/scenario_text.h"
 #include "tools/scenario/report/state_tracker.h"
 #include "tools/scenario/report/timeline/live_timeline.h"
-#include "tools/scenario/run/stage.h"
+#include "tools/scenario/stage/stage.h"
 
 #include "tests/catch.h"
 

@@ -8,9 +8,9 @@
 #include "tests/tools/scenario/scenario_text.h"
 #include "tools/scenario/explore/program.h"
 #include "tools/scenario/kafka/transcript.h"
-#include "tools/scenario/request/message_field.h"
-#include "tools/scenario/run/matching.h"
-#include "tools/scenario/run/naming.h"
+#include "tools/scenario/language/matching.h"
+#include "tools/scenario/language/naming.h"
+#include "tools/scenario/language/request/message_field.h"
 
 #include "tests/catch.h"
 

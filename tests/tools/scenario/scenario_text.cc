@@ -3,7 +3,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "tools/scenario/parser.h"
+#include "tools/scenario/parse/parser.h"
 
 #include "tests/catch.h"
 

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <string>
 
-#include "tools/scenario/engine.h"
+#include "tools/scenario/run/engine.h"
 
 namespace fencepost::scenario {
 

@@ -6,8 +6,8 @@
 #include <fstream>
 #include <sstream>
 
-#include "tools/scenario/parser.h"
-#include "tools/scenario/verbs/verbs.h"
+#include "tools/scenario/language/verbs.h"
+#include "tools/scenario/parse/parser.h"
 
 #include "tests/catch.h"
 

@@ -9,7 +9,7 @@
 #include "tests/effort.h"
 #include "tests/tools/scenario/scenario_text.h"
 #include "tools/scenario/explore/cut_table.h"
-#include "tools/scenario/parser.h"
+#include "tools/scenario/parse/parser.h"
 
 #include "tests/catch.h"
 

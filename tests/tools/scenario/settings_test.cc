@@ -1,5 +1,5 @@
 // A scenario's cluster applies its settings as Kafka does, or the run says that it does not.
-#include "tools/scenario/parse/settings.h"
+#include "tools/scenario/language/settings.h"
 #include "minibroker/config/adjusted_settings.h"
 #include "minibroker/config/configuration.h"
 #include "tests/golden.h"

@@ -10,7 +10,7 @@
 #include "tools/cli/read_input.h"
 #include "tools/scenario/parse/excerpts.h"
 #include "tools/scenario/parse/indentation.h"
-#include "tools/scenario/parser.h"
+#include "tools/scenario/parse/parser.h"
 
 #include "tests/catch.h"
 

@@ -1,5 +1,5 @@
 // Scalars of scenario files.
-#include "tools/scenario/parse/values.h"
+#include "tools/scenario/language/values.h"
 
 #include "tests/catch.h"
 

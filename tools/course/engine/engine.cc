@@ -8,9 +8,9 @@
 #include "tools/course/engine/responses.h"
 #include "tools/course/grade/grader.h"
 #include "tools/course/grade/predict.h"
+#include "tools/scenario/language/words.h"
+#include "tools/scenario/parse/parser.h"
 #include "tools/scenario/parse/schema.h"
-#include "tools/scenario/parse/words.h"
-#include "tools/scenario/parser.h"
 
 namespace fencepost::engine {
 

@@ -1,7 +1,7 @@
 #include "tools/course/engine/relay_responses.h"
 
 #include "tools/course/grade/relay/game.h"
-#include "tools/scenario/run/cluster_state.h"
+#include "tools/scenario/view/cluster_state.h"
 
 namespace fencepost::engine {
 

@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "tools/scenario/parse/settings.h"
+#include "tools/scenario/language/settings.h"
 
 namespace fencepost::engine {
 

@@ -9,7 +9,8 @@
 #include "tools/course/grade/edit_rules.h"
 #include "tools/course/grade/grader.h"
 #include "tools/course/grade/scenario_runs.h"
-#include "tools/scenario/run/cluster_state.h"
+#include "tools/scenario/report/timeline/state_recorder.h"
+#include "tools/scenario/view/cluster_state.h"
 
 namespace fencepost::engine {
 

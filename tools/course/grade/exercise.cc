@@ -6,9 +6,9 @@
 #include "protocol/base/text.h"
 #include "tools/course/grade/edit_rules.h"
 #include "tools/scenario/explore/program.h"
+#include "tools/scenario/language/words.h"
+#include "tools/scenario/parse/parser.h"
 #include "tools/scenario/parse/parser_parts.h"
-#include "tools/scenario/parse/words.h"
-#include "tools/scenario/parser.h"
 
 namespace fencepost::grade {
 

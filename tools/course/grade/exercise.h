@@ -8,7 +8,7 @@
 
 #include "protocol/base/result.h"
 #include "tools/course/grade/relay/program.h"
-#include "tools/scenario/scenario.h"
+#include "tools/scenario/language/scenario.h"
 
 namespace fencepost::grade {
 

@@ -8,10 +8,10 @@
 #include "tools/course/grade/relay/judge.h"
 #include "tools/course/grade/repair.h"
 #include "tools/course/grade/submitted_text.h"
+#include "tools/scenario/language/answer.h"
 #include "tools/scenario/parse/indentation.h"
+#include "tools/scenario/parse/parser.h"
 #include "tools/scenario/parse/parser_parts.h"
-#include "tools/scenario/parser.h"
-#include "tools/scenario/run/answer.h"
 
 namespace fencepost::grade {
 

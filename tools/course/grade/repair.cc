@@ -58,8 +58,8 @@ std::vector<Mistake> acks_that_clients_refuse(const EditRules& rules,
   std::vector<Mistake> mistakes;
   std::set<std::string> idempotent;
   for (const Step& step : steps) {
-    if (step.verb->name == "init_producer_id") idempotent.insert(step.actor);
-    if (step.verb->name == "crash") idempotent.erase(step.actor);
+    if (step.verb->id == scenario::Verb::init_producer_id) idempotent.insert(step.actor);
+    if (step.verb->id == scenario::Verb::crash) idempotent.erase(step.actor);
     const std::int64_t acks = step.arguments.integer("acks").value_or(-1);
     const auto allows_acks = [&step](const ArgumentsByVerb& verbs) {
       const auto it = verbs.find(std::string(step.verb->name));

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "tools/course/grade/verdict.h"
-#include "tools/scenario/engine.h"
 #include "tools/scenario/explore/explorer.h"
+#include "tools/scenario/run/engine.h"
 
 namespace fencepost::grade {
 

@@ -6,7 +6,7 @@
 
 #include "protocol/base/text.h"
 #include "protocol/error_code.h"
-#include "tools/scenario/run/answer.h"
+#include "tools/scenario/language/answer.h"
 
 namespace fencepost::grade {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/scenario/parse/document.h"
+#include "tools/scenario/language/document.h"
 
 namespace fencepost::grade {
 

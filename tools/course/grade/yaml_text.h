@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "tools/scenario/parse/document.h"
+#include "tools/scenario/language/document.h"
 
 namespace fencepost::grade {
 

@@ -88,7 +88,7 @@ bool Execution::is_finished_work(std::size_t actor, const WorkUnit& unit) const 
       is_committed = is_committed.value_or(true) && committed >= offset;
       is_passed |= committed > offset;
     }
-    if (step.verb->name != "produce") continue;
+    if (step.verb->id != Verb::produce) continue;
     for (KeyValue& it : literal_records(step)) outputs.push_back(std::move(it));
     if (!unit.commits && is_superseded_write(step, cluster_)) return true;
   }

@@ -61,22 +61,22 @@ void Execution::note_unmet(const Step& step, const std::string& why, Taken& take
 
 void Execution::go_on(std::size_t actor, const Step& step, const std::string& outcome) {
   ActorState& state = actors_[actor];
-  const std::string_view verb = step.verb->name;
+  const Verb verb = step.verb->id;
   const bool is_answered = is_expected(step, program_.variant().name, outcome);
   const bool asks_again =
-      is_unknown(outcome) && !state.has_asked_again && !is_part_of_transaction(verb);
+      is_unknown(outcome) && !state.has_asked_again && step.verb->transaction != Transaction::adds;
   if (asks_again) {
     state.has_asked_again = true;
     return;
   }
   state.has_asked_again = false;
   if (is_answered) {
-    if (verb == "end_txn") state.mode = state.stops_after_abort ? Mode::stopped : Mode::going;
+    if (verb == Verb::end_txn) state.mode = state.stops_after_abort ? Mode::stopped : Mode::going;
     ++state.next;
-  } else if (is_part_of_transaction(verb) && is_in_transaction(stage_.actor(step.actor)) &&
-             !is_fenced(outcome)) {
+  } else if (step.verb->transaction == Transaction::adds &&
+             is_in_transaction(stage_.actor(step.actor)) && !is_fenced(outcome)) {
     give_up_transaction(actor, !is_unknown(outcome));
-  } else if (verb == "produce" && is_unknown(outcome)) {
+  } else if (verb == Verb::produce && is_unknown(outcome)) {
     ++state.next;  // it may be there, or not; writing it again is another record
   } else {
     state.mode = Mode::stopped;
@@ -86,7 +86,8 @@ void Execution::go_on(std::size_t actor, const Step& step, const std::string& ou
 void Execution::give_up_transaction(std::size_t actor, bool for_good) {
   ActorState& state = actors_[actor];
   const std::vector<ProgramStep>& steps = program_.actors()[actor].steps;
-  while (state.next < steps.size() && steps[state.next].step->verb->name != "end_txn") ++state.next;
+  while (state.next < steps.size() && steps[state.next].step->verb->id != Verb::end_txn)
+    ++state.next;
   state.mode = Mode::aborting;
   state.stops_after_abort = for_good;
 }

@@ -235,9 +235,7 @@ std::string counterexample_text(const Program& program, const Execution& executi
     text += "    harm: " + scalar(execution.violation()->why) + "\n";
   if (!needs_ending(execution)) return text;
   for (const int broker_id : execution.restarted_at_end()) text += restart_text(program, broker_id);
-  const auto changes_links = [](const Step* it) {
-    return it->verb->name == "partition" || it->verb->name == "slow";
-  };
+  const auto changes_links = [](const Step* it) { return it->verb->effect == Effect::links; };
   if (std::ranges::any_of(program.barriers(), changes_links)) text += "  - heal:\n";
   return text + "  - clock.advance: " + duration_text(time_to_decide(program.scenario())) + "\n";
 }

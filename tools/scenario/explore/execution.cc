@@ -65,6 +65,7 @@ Execution::Execution(const Execution& other)
     : program_(other.program_),
       limits_(other.limits_),
       stage_(other.stage_),
+      stepper_(other.stepper_, stage_),
       cluster_(*stage_.world().cluster()),
       start_(other.start_),
       actors_(other.actors_),
@@ -126,8 +127,7 @@ bool Execution::is_barrier_next() const {
   if (barriers_done_ == program_.barriers().size()) return false;
   // The file can take down only a broker that runs.
   const Step& step = *program_.barriers()[barriers_done_];
-  const std::string_view verb = step.verb->name;
-  if (verb != "stop" && verb != "crash" && verb != "pause") return true;
+  if (step.verb->effect != Effect::broker_down) return true;
   return !crashed_brokers_.contains(static_cast<int>(step.arguments.integer("broker").value_or(0)));
 }
 
@@ -159,7 +159,8 @@ std::vector<Choice> Execution::choices() const {
     if (!sends_request(*next->step)) continue;
     const bool is_plain = !next->step->lose_reply;
     if (used_.held < limits_.held && is_plain) add(ChoiceKind::hold, actor);
-    if (used_.held_markers < limits_.held_markers && leads_to_markers(next->step->verb->name))
+    if (used_.held_markers < limits_.held_markers &&
+        next->step->verb->transaction == Transaction::ends)
       add(ChoiceKind::hold_markers, actor);
     if (used_.lost_replies < limits_.lost_replies && is_plain) add(ChoiceKind::lose_reply, actor);
   }
@@ -239,7 +240,8 @@ const Step& Execution::actual_step(std::size_t actor, Deviation deviation) {
   if (actors_[actor].successor) {
     deviation.group = forgotten_group(actor);
     // A static member's id may be taken until the session of the crashed process has expired.
-    deviation.insists = written.verb->name == "join" && written.arguments.has("group_instance_id");
+    deviation.insists =
+        written.verb->id == Verb::join && written.arguments.has("group_instance_id");
   }
   return program_.deviating(written, deviation);
 }
@@ -284,12 +286,12 @@ void Execution::run_step(const Step& step, std::size_t actor, Taken& taken) {
     return;
   }
   const std::uint64_t sender = step.hold ? digest_of_sender(actor) : 0;
-  const std::shared_ptr<StepRun> run = stage_.start(step, program_.final_errors(step));
-  if (step.hold && stage_.run_until_held(*run)) {
+  const Stepped stepped = stepper_.start(step, program_.final_errors(step));
+  const std::shared_ptr<StepRun>& run = stepped.run;
+  if (stepped.state == Stepped::State::held) {
     held_.push_back({static_cast<int>(actor), &step, *step.hold, sender, run});
     return take_answer(actor, {"UNKNOWN_OUTCOME", "the request is held", {}}, taken);
   }
-  if (!step.hold && !stage_.finish(*run)) run->answer.outcome = "STALLED";
   deeds_.take(run->deeds);
   taken.answer = run->answer;
   program_.note_answer(step, run->answer);
@@ -356,12 +358,9 @@ void Execution::restart(int broker_id) {
 void Execution::do_barrier(Taken& taken) {
   const Step& step = *program_.barriers()[barriers_done_++];
   taken.step = &step;
-  if (step.verb->name == "clock.advance")
-    stage_.world().advance(step.arguments.duration("by").value_or(Duration{}));
+  const ClusterStepResult result = stepper_.start(step).effect;
   if (is_cluster_step(*step.verb)) {
-    const ClusterStepResult result =
-        perform_cluster_step(cluster_, step, stage_.world().clock().now());
-    if (step.verb->name == "restart")
+    if (step.verb->id == Verb::restart_broker)
       crashed_brokers_.erase(static_cast<int>(step.arguments.integer("broker").value_or(0)));
     if (!result.failure.empty()) taken.answer = Answer{"UNKNOWN_OUTCOME", result.failure, {}};
     program_.note_answer(step, taken.answer.value_or(Answer{}));
@@ -375,12 +374,10 @@ void Execution::release(std::size_t index, Taken& taken) {
   taken.hold = held.name;
   taken.step = held.step;
   if (held.run == nullptr) {
-    cluster_.faults().remove(held.name);
-    cluster_.release(held.name, stage_.world().clock().now());
+    stepper_.faults().release(held.name);
     return;
   }
-  stage_.send_held(*held.run->actor, held.name);
-  if (!stage_.finish(*held.run)) held.run->answer.outcome = "STALLED";
+  stepper_.release(held.name);
   taken.answer = held.run->answer;
   deeds_.take(held.run->deeds);
 }

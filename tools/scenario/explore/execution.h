@@ -13,7 +13,7 @@
 #include "tools/scenario/explore/choice.h"
 #include "tools/scenario/explore/program.h"
 #include "tools/scenario/properties/monitor.h"
-#include "tools/scenario/run/stage.h"
+#include "tools/scenario/stage/stepper.h"
 
 namespace fencepost::scenario {
 
@@ -184,6 +184,7 @@ class Execution {
   Program& program_;
   const FaultLimits& limits_;
   Stage stage_;
+  Stepper stepper_{stage_};
   minibroker::Cluster& cluster_;
   Instant start_;
   std::vector<ActorState> actors_;

@@ -1,10 +1,10 @@
 #include "tools/scenario/explore/explorer.h"
 
-#include "tools/scenario/engine.h"
 #include "tools/scenario/explore/counterexample.h"
 #include "tools/scenario/explore/jobs.h"
 #include "tools/scenario/explore/samples.h"
-#include "tools/scenario/parser.h"
+#include "tools/scenario/parse/parser.h"
+#include "tools/scenario/run/engine.h"
 #include "tools/scenario/verdict/property_verdict.h"
 
 namespace fencepost::scenario {
@@ -94,7 +94,7 @@ class Explorer {
     Execution first(program_, limits, cluster_, settings_.start);
     for (auto next = first.choices(); !next.empty() && !first.violation(); next = first.choices())
       first.take(next.front());
-    PropertyVerdicts verdicts(program_.scenario(), options_.as_version);
+    PropertyVerdicts verdicts = property_verdicts(program_.scenario(), options_.as_version);
     for (const auto* list : {&program_.scenario().always, &program_.scenario().finally})
       for (const NamedProperty& it : *list) {
         if (std::ranges::count(result_.properties, it.name, &PropertyReport::name) != 0) continue;

@@ -15,10 +15,6 @@ bool overlap(const std::set<std::string>& one, const std::set<std::string>& othe
   return std::ranges::any_of(one, [&](const std::string& it) { return other.contains(it); });
 }
 
-bool has_verb(const Step& step, std::initializer_list<std::string_view> verbs) {
-  return std::ranges::find(verbs, step.verb->name) != verbs.end();
-}
-
 std::set<std::string> resources_of(const Step& step) {
   std::set<std::string> names;
   for (const char* argument : {"to", "from", "of", "partitions"})
@@ -29,7 +25,7 @@ std::set<std::string> resources_of(const Step& step) {
 }
 
 bool only_reads(const Step& step) {
-  return has_verb(step, {"read", "fetch", "list_offsets", "watermarks", "offset_fetch", "consume"});
+  return step.verb->effect == Effect::reads;
 }
 
 }  // namespace
@@ -64,14 +60,11 @@ void IndependentOrders::add_markers(Footprint& footprint, const Step& step, Choi
 std::optional<Footprint> IndependentOrders::footprint_of(const Step& step, ChoiceKind kind) const {
   Footprint footprint{{}, reaches_.at(step.actor).transactional_ids};
   footprint.writes.insert("actor " + step.actor);
-  if (has_verb(step, {"init_producer_id", "end_txn"})) {
+  if (step.verb->effect == Effect::markers) {
     if (kind != ChoiceKind::hold) add_markers(footprint, step, kind);
     return footprint;
   }
-  if (!only_reads(step) &&
-      !has_verb(step, {"produce", "transform", "add_partitions_to_txn", "add_offsets_to_txn",
-                       "txn_offset_commit", "offset_commit", "heartbeat"}))
-    return std::nullopt;
+  if (!only_reads(step) && step.verb->effect != Effect::writes) return std::nullopt;
   // A held request reaches nothing but, by an Add request before it, its own transaction.
   if (kind != ChoiceKind::hold)
     (only_reads(step) ? footprint.reads : footprint.writes).merge(resources_of(step));

@@ -11,7 +11,7 @@ namespace {
 bool are_alike(const ProgramStep& one, const ProgramStep& other) {
   const Step& a = *one.step;
   const Step& b = *other.step;
-  return one.stretch == other.stretch && a.verb == b.verb && !a.verb->name.starts_with("join") &&
+  return one.stretch == other.stretch && a.verb == b.verb && a.verb->effect != Effect::membership &&
          !a.verb->is_request() && a.source == b.source && !a.expect && !b.expect &&
          a.lose_reply == b.lose_reply && a.retry == b.retry;
 }
@@ -65,13 +65,9 @@ void Program::find_work_units() {
 }
 
 bool reconfigures_cluster(const Step& step) {
-  const std::string_view verb = step.verb->name;
   const auto has_headers = [](const KeyValue& it) { return !it.headers.empty(); };
-  if (step.verb->is_request() || step.arguments.has("headers") ||
-      std::ranges::any_of(step.arguments.records("records"), has_headers))
-    return true;
-  return verb.starts_with("create_") || verb.starts_with("delete_") || verb.starts_with("alter_") ||
-         verb == "update_features" || verb == "elect_leaders";
+  return step.verb->effect == Effect::configuration || step.arguments.has("headers") ||
+         std::ranges::any_of(step.arguments.records("records"), has_headers);
 }
 
 void Program::classify(const Step& step) {
@@ -79,8 +75,8 @@ void Program::classify(const Step& step) {
   if (step.arguments.has("producer_id") || step.verb->is_request() ||
       (outcome != nullptr && outcome->values.find("producer_id") != nullptr))
     names_producer_ids_ = true;
-  const bool is_scripted_fault =
-      step.actor.empty() && step.verb->name != "note" && step.verb->name != "clock.advance";
+  const bool is_scripted_fault = step.actor.empty() && step.verb->effect != Effect::nothing &&
+                                 step.verb->effect != Effect::time;
   if (scenario_.defect || variant_.defect || is_scripted_fault || reconfigures_cluster(step) ||
       names_producer_ids_ || step.arguments.has("member_id") ||
       step.source.find("__") != std::string::npos)
@@ -190,8 +186,8 @@ std::vector<Mistake> step_refusals(const Scenario& scenario) {
     mistakes.push_back(
         {{1, 1}, "explore cannot schedule a real Processor; use run, or torture --simulated"});
   for (const Step& step : scenario.steps) {
-    const std::string_view verb = step.verb->name;
-    if (step.hold || verb == "release")
+    const Verb verb = step.verb->id;
+    if (step.hold || verb == Verb::release)
       mistakes.push_back({step.place,
                           "explore holds and releases requests itself; write "
                           "explore: {held: 1} instead"});
@@ -199,7 +195,7 @@ std::vector<Mistake> step_refusals(const Scenario& scenario) {
       mistakes.push_back({step.place,
                           "explore reorders steps, so a value may not be saved yet when it is "
                           "used; leave out 'save'"});
-    if (step.as || verb == "await")
+    if (step.as || verb == Verb::await)
       mistakes.push_back(
           {step.place, "explore chooses the order of steps itself; leave out 'as' and 'await'"});
   }

@@ -11,8 +11,8 @@
 
 #include "tools/scenario/explore/coverage.h"
 #include "tools/scenario/explore/work_units.h"
-#include "tools/scenario/run/answer.h"
-#include "tools/scenario/scenario.h"
+#include "tools/scenario/language/answer.h"
+#include "tools/scenario/language/scenario.h"
 
 namespace fencepost::scenario {
 

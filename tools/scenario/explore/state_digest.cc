@@ -12,7 +12,7 @@
 #include <algorithm>
 
 #include "tools/scenario/explore/execution.h"
-#include "tools/scenario/parse/records.h"
+#include "tools/scenario/language/records.h"
 
 namespace fencepost::scenario {
 
@@ -147,7 +147,7 @@ bool may_have_other_timers(const Program& program) {
   for (const Duration time : program.bounds().clock) left -= std::min(left, time);
   for (const Step& step : scenario.steps) {
     const Arguments& arguments = step.arguments;
-    if (step.verb->name == "join_group" || arguments.has("group_instance_id") ||
+    if (step.verb->id == Verb::join_group || arguments.has("group_instance_id") ||
         arguments.has("protocol") || arguments.has("age"))
       return true;
     left -= std::min(left, arguments.duration("by").value_or(Duration{}));

@@ -8,26 +8,19 @@ namespace fencepost::scenario {
 
 namespace {
 
-enum class WorkKind { none, consume, write, commit, add, end };
-
-WorkKind work_kind(const Step* step) {
-  const std::optional<ApiKey> api = step->verb->api;
-  if (step->verb->name == "consume") return WorkKind::consume;
-  if (api == ApiKey::produce) return WorkKind::write;
-  if (api == ApiKey::offset_commit || api == ApiKey::txn_offset_commit) return WorkKind::commit;
-  if (api == ApiKey::end_txn) return WorkKind::end;
-  return is_part_of_transaction(step->verb->name) ? WorkKind::add : WorkKind::none;
+Duty work_kind(const Step* step) {
+  return is_start_up(*step) ? Duty::none : step->verb->duty;
 }
 
 // Whether a step outside a transaction begins the unit after this one. Without a `consume`, a unit
 // is a write with its offset commit, in the order that the actor has chosen.
-bool begins_next_unit(const WorkUnit& unit, WorkKind next, std::span<const Step* const> steps,
+bool begins_next_unit(const WorkUnit& unit, Duty next, std::span<const Step* const> steps,
                       bool pairs_writes_with_commits) {
-  if (next == WorkKind::consume) return true;
-  if (unit.consumes || next == WorkKind::end) return false;
+  if (next == Duty::consume) return true;
+  if (unit.consumes || next == Duty::end) return false;
   if (!pairs_writes_with_commits) return true;
-  const bool has_ended = work_kind(steps[unit.end - 1]) == WorkKind::end;
-  if (!unit.writes || !unit.commits) return has_ended && unit.writes && next != WorkKind::commit;
+  const bool has_ended = work_kind(steps[unit.end - 1]) == Duty::end;
+  if (!unit.writes || !unit.commits) return has_ended && unit.writes && next != Duty::commit;
   return has_ended || next == work_kind(steps[unit.begin]);
 }
 
@@ -45,34 +38,32 @@ bool is_late_snapshot(const Step& step, const OffsetMap& committed) {
 }
 
 void extend_unit(WorkUnit& unit, const Step& step, std::size_t position) {
-  const WorkKind kind = work_kind(&step);
-  if (kind == WorkKind::consume && unit.first_effect == position) ++unit.first_effect;
+  const Duty kind = work_kind(&step);
+  if (kind == Duty::consume && unit.first_effect == position) ++unit.first_effect;
   unit.end = position + 1;
-  unit.consumes |= kind == WorkKind::consume;
-  unit.writes |= kind == WorkKind::write;
-  unit.commits |= kind == WorkKind::commit;
-  unit.has_literals |= (kind == WorkKind::write && step.verb->name != "transform") ||
-                       (kind == WorkKind::commit && !step.arguments.text("offsets"));
+  unit.consumes |= kind == Duty::consume;
+  unit.writes |= kind == Duty::write;
+  unit.commits |= kind == Duty::commit;
+  unit.has_literals |= (kind == Duty::write && step.verb->id != Verb::transform) ||
+                       (kind == Duty::commit && !step.arguments.text("offsets"));
 }
 
 }  // namespace
 
 bool is_start_up(const Step& step) {
-  const std::string_view verb = step.verb->name;
-  return verb == "init_producer_id" || verb.starts_with("join") || verb == "sync_group" ||
-         verb == "leave_group" || verb == "recover" || verb == "offset_fetch";
+  return step.verb->duty == Duty::start_up;
 }
 
 WorkUnits::WorkUnits(std::span<const Step* const> steps) {
-  const bool writes = std::ranges::count(steps, WorkKind::write, work_kind) != 0;
-  const bool commits = std::ranges::count(steps, WorkKind::commit, work_kind) != 0;
+  const bool writes = std::ranges::count(steps, Duty::write, work_kind) != 0;
+  const bool commits = std::ranges::count(steps, Duty::commit, work_kind) != 0;
   Position position;
   OffsetMap committed;  // the literal offsets of the last commit
   bool is_transactional = false;
   bool is_open = false;
   for (std::size_t i = 0; i < steps.size(); ++i) {
     const Step& step = *steps[i];
-    const WorkKind kind = work_kind(&step);
+    const Duty kind = work_kind(&step);
     if (position.is_crash) {
       position = {i};
       is_transactional = is_open = false;
@@ -80,21 +71,21 @@ WorkUnits::WorkUnits(std::span<const Step* const> steps) {
     position.is_crash = step.verb->kind == VerbKind::actor;
     position.group = step.arguments.text("group").value_or(position.group);
     position.has_start_up |= is_start_up(step);
-    if (kind != WorkKind::none && (writes || commits)) {
+    if (kind != Duty::none && (writes || commits)) {
       if (!position.unit || (!is_open && !is_late_snapshot(step, committed) &&
                              begins_next_unit(units_.back(), kind, steps, writes && commits))) {
         position.unit = units_.size();
         units_.push_back({i, i});
       }
       extend_unit(units_.back(), step, i);
-      if (kind == WorkKind::commit) committed = step.arguments.offsets("offsets");
+      if (kind == Duty::commit) committed = step.arguments.offsets("offsets");
     } else if (position.unit && units_.back().first_effect == i) {
       ++units_.back().first_effect;
     }
-    if (step.verb->name == "init_producer_id" && step.arguments.has("transactional_id"))
+    if (step.verb->id == Verb::init_producer_id && step.arguments.has("transactional_id"))
       is_transactional = !step.arguments.is_null("transactional_id");
-    if (is_part_of_transaction(step.verb->name)) is_open = is_transactional;
-    if (leads_to_markers(step.verb->name)) is_open = false;
+    if (step.verb->transaction == Transaction::adds) is_open = is_transactional;
+    if (step.verb->transaction == Transaction::ends) is_open = false;
     positions_.push_back(position);
   }
 }

@@ -6,8 +6,8 @@
 
 #include "client/routing/problem.h"
 #include "protocol/base/text.h"
-#include "tools/scenario/run/stage.h"
-#include "tools/scenario/verbs/default_timeouts.h"
+#include "tools/scenario/language/cluster_settings.h"
+#include "tools/scenario/language/default_timeouts.h"
 
 namespace fencepost::scenario {
 
@@ -73,16 +73,17 @@ void add_wishes(const Scenario& scenario, const Variant& variant, ClusterWishes&
     if (std::ranges::count(wishes.settings, name) == 0) wishes.settings.push_back(name);
   wishes.creates_topics |= !scenario.topics.empty();
   for (const Step* step : steps_to_fit(scenario, variant)) {
-    const std::string_view verb = step->verb->name;
+    const Verb verb = step->verb->id;
     const Arguments& arguments = step->arguments;
-    wishes.creates_topics |= verb == "create_topics";
+    wishes.creates_topics |= verb == Verb::create_topics;
     if (const auto timeout = named_transaction_timeout(*step))
       wishes.transaction_timeouts.insert(*timeout);
-    if (verb == "start" || (verb == "init_producer_id" && arguments.text("transactional_id")))
+    if (verb == Verb::start ||
+        (verb == Verb::init_producer_id && arguments.text("transactional_id")))
       wishes.transaction_timeouts.insert(default_transaction_timeout);
     if (step->verb->find_argument("session_timeout") != nullptr)
       wishes.session_timeouts.insert(arguments.duration("session_timeout")
-                                         .value_or(verb == "start"
+                                         .value_or(verb == Verb::start
                                                        ? default_processor_session_timeout
                                                        : default_session_timeout));
   }
@@ -97,7 +98,7 @@ std::optional<std::string> exceeded_limit(const Scenario& scenario, const Varian
           it.replication_factor, offer.brokers.size());
   for (const Step* step : steps_to_fit(scenario, variant)) {
     if (auto reason = exceeded_timeout(*step, offer)) return reason;
-    if (step->verb->name == "start" && !offer.shows_topic_settings && offer.obstacles.empty())
+    if (step->verb->id == Verb::start && !offer.shows_topic_settings && offer.obstacles.empty())
       return fmt::format("the Processor of line {} needs the ACL DESCRIBE_CONFIGS on Topic",
                          step->place.line);
   }

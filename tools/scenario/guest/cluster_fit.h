@@ -8,7 +8,7 @@
 
 #include "client/admin/new_topic.h"
 #include "tools/scenario/guest/cluster_survey.h"
-#include "tools/scenario/scenario.h"
+#include "tools/scenario/language/scenario.h"
 
 namespace fencepost::scenario {
 

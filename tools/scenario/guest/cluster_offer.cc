@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "tools/scenario/parse/feature_levels.h"
-#include "tools/scenario/request/request_fields.h"
-#include "tools/scenario/run/stage.h"
+#include "tools/scenario/language/cluster_settings.h"
+#include "tools/scenario/language/feature_levels.h"
+#include "tools/scenario/language/request/request_fields.h"
 
 namespace fencepost::scenario {
 

@@ -233,20 +233,6 @@ struct ClusterSurvey {
 
 }  // namespace
 
-int ClusterOffer::transaction_version() const {
-  int lowest = brokers.empty() ? 0 : std::numeric_limits<int>::max();
-  for (const auto& [id, broker] : brokers) {
-    const auto level = broker.levels.find("transaction.version");
-    lowest = std::min(lowest, level == broker.levels.end() ? 0 : level->second);
-  }
-  return lowest;
-}
-
-Result<void> ClusterOffer::check_obstacles() const {
-  if (obstacles.empty()) return {};
-  return Error{ErrorKind::refused, fencepost::join(obstacles, ". ")};
-}
-
 client::Task<ClusterOffer> survey_cluster(client::ClusterClient& cluster,
                                           const ClusterWishes& wishes) {
   const std::vector<std::string> no_topics;

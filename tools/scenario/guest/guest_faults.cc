@@ -10,7 +10,7 @@
 #include "client/network/event.h"
 #include "protocol/frames.h"
 #include "tools/faults/fault_router.h"
-#include "tools/scenario/run/naming.h"
+#include "tools/scenario/language/naming.h"
 
 namespace fencepost::scenario {
 

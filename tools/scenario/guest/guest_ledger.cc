@@ -12,7 +12,7 @@
 #include "protocol/messages/elect_leaders.h"
 #include "protocol/messages/find_coordinator.h"
 #include "protocol/messages/incremental_alter_configs.h"
-#include "tools/scenario/report/shown_apis.h"
+#include "tools/scenario/traffic/shown_apis.h"
 
 namespace fencepost::scenario {
 

@@ -6,7 +6,7 @@
 
 #include "minibroker/base/internal_topics.h"
 #include "protocol/base/text.h"
-#include "tools/scenario/request/request_fields.h"
+#include "tools/scenario/language/request/request_fields.h"
 
 namespace fencepost::scenario {
 
@@ -80,14 +80,15 @@ ByAclResource names_in(const Scenario& scenario, const Variant& variant) {
   for (const minibroker::TopicSettings& it : scenario.topics) topics.insert(it.name);
   for (const Step& step : scenario.steps) {
     if (step.verb->kind == VerbKind::world || !step.runs_in(variant.name)) continue;
-    if (step.verb->name == "create_topics") topics.insert(step.arguments.text("name").value_or(""));
+    if (step.verb->id == Verb::create_topics)
+      topics.insert(step.arguments.text("name").value_or(""));
     if (const auto group = step.arguments.text("group")) groups.insert(*group);
     if (const auto id = step.arguments.text("transactional_id")) transactional_ids.insert(*id);
     topics.insert(step.request.topics.begin(), step.request.topics.end());
     groups.insert(step.request.groups.begin(), step.request.groups.end());
     transactional_ids.insert(step.request.transactional_ids.begin(),
                              step.request.transactional_ids.end());
-    if (step.verb->name == "start") transactional_ids.insert("fencepost*");
+    if (step.verb->id == Verb::start) transactional_ids.insert("fencepost*");
   }
   std::erase_if(topics, minibroker::is_internal_topic);
   return names;

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "tools/scenario/scenario.h"
+#include "tools/scenario/language/scenario.h"
 
 namespace fencepost::scenario {
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "tools/scenario/run/stage.h"
+#include "tools/scenario/stage/stage.h"
 
 namespace fencepost::scenario {
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "tools/scenario/verbs/default_timeouts.h"
+#include "tools/scenario/language/default_timeouts.h"
 
 namespace fencepost::scenario {
 
@@ -13,7 +13,7 @@ void TransactionPace::note(const Step& step, Instant began, const Stage& stage,
   // A new actor connects to three brokers, and looks up a leader and a coordinator.
   constexpr int round_trips_per_step = 12;
   const Duration explained =
-      step.verb->name == "clock.advance" ? Duration() : round_trips_per_step * offer.round_trip;
+      step.verb->id == Verb::clock_advance ? Duration() : round_trips_per_step * offer.round_trip;
   for (auto& [name, it] : producers_) {
     const auto actor = stage.actors().find(name);
     const bool is_open =
@@ -34,7 +34,7 @@ void TransactionPace::note(const Step& step, Instant began, const Stage& stage,
           to_milliseconds(offer.round_trip), step.place.line, it.line, to_milliseconds(it.timeout));
     if (!is_open) it.opened.reset();
   }
-  if (step.verb->name != "init_producer_id") return;
+  if (step.verb->id != Verb::init_producer_id) return;
   if (step.arguments.text("transactional_id") || producers_.contains(step.actor))
     producers_[step.actor] = {
         step.place.line,

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "tools/scenario/run/stage.h"
+#include "tools/scenario/stage/stage.h"
 
 namespace fencepost::scenario {
 

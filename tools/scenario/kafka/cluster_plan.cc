@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <set>
 #include "minibroker/base/internal_topics.h"
-#include "tools/scenario/run/stage.h"
+#include "tools/scenario/language/cluster_settings.h"
 #include "tools/scenario/verbs/cluster_steps.h"
 
 namespace fencepost::kafka {
@@ -49,9 +49,10 @@ bool stays_within_own_names(const Step& step) {
 }
 
 bool fails_a_node(const Step& step) {
-  static const std::set<std::string_view> verbs{"crash", "crash_at",  "stop",
-                                                "pause", "partition", "slow"};
-  return is_cluster_step(*step.verb) && verbs.contains(step.verb->name);
+  using scenario::Effect;
+  const Effect effect = step.verb->effect;
+  return effect == Effect::broker_down || effect == Effect::planned_crash ||
+         effect == Effect::links;
 }
 
 // A coordinator is broker `hash % partitions % brokers`. Where the number of brokers divides the

@@ -5,7 +5,7 @@
 #include <string>
 #include "tools/real_cluster/distribution.h"
 #include "tools/real_cluster/plan.h"
-#include "tools/scenario/scenario.h"
+#include "tools/scenario/language/scenario.h"
 
 namespace fencepost::kafka {
 

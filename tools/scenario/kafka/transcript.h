@@ -3,7 +3,7 @@
 
 #include <string>
 #include <vector>
-#include "tools/scenario/engine.h"
+#include "tools/scenario/run/engine.h"
 
 namespace fencepost::kafka {
 

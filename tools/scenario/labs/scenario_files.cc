@@ -4,7 +4,7 @@
 #include "tools/cli/exit_code.h"
 #include "tools/scenario/labs/lookup.h"
 #include "tools/scenario/parse/excerpts.h"
-#include "tools/scenario/parser.h"
+#include "tools/scenario/parse/parser.h"
 
 namespace fencepost::tools {
 

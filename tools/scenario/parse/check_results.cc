@@ -1,9 +1,9 @@
 // Checks what a step expects and saves against the results that its verb has.
 #include "protocol/base/text.h"
-#include "tools/scenario/parse/saved_values.h"
-#include "tools/scenario/parse/words.h"
-#include "tools/scenario/request/expected_fields.h"
-#include "tools/scenario/run/matching.h"
+#include "tools/scenario/language/matching.h"
+#include "tools/scenario/language/request/expected_fields.h"
+#include "tools/scenario/language/saved_values.h"
+#include "tools/scenario/language/words.h"
 
 namespace fencepost::scenario {
 

@@ -6,10 +6,10 @@
 #include "minibroker/base/internal_topics.h"
 #include "protocol/api.h"
 #include "protocol/base/text.h"
+#include "tools/scenario/language/cluster_step_checks.h"
+#include "tools/scenario/language/values.h"
+#include "tools/scenario/language/words.h"
 #include "tools/scenario/parse/parser_parts.h"
-#include "tools/scenario/parse/values.h"
-#include "tools/scenario/parse/words.h"
-#include "tools/scenario/verbs/cluster_steps.h"
 
 namespace fencepost::scenario {
 
@@ -52,7 +52,7 @@ class StepChecker {
       if (is_cluster_step(*step.verb)) check_cluster_step(names, step, mistakes_);
       check_expected_values(step);
       check_names(step);
-      if (step.verb->name == "clock.advance") check_time(step, step.arguments.duration("by"));
+      if (step.verb->id == Verb::clock_advance) check_time(step, step.arguments.duration("by"));
       check_actor(step);
     }
     for (const Step& step : scenario_.steps) check_expected_once(step);
@@ -104,7 +104,7 @@ class StepChecker {
     const auto api = step.verb->api;
     if (api == ApiKey::create_topics || api == ApiKey::create_partitions || api == ApiKey::metadata)
       for (const std::string& topic : step.request.topics) topics_[topic] = partitions_unknown;
-    if (step.verb->name != "create_topics" && step.verb->name != "create_partitions") return;
+    if (step.verb->id != Verb::create_topics && step.verb->id != Verb::create_partitions) return;
     // One that exists stays as it is, and below 0 the brokers decide.
     const int count = static_cast<int>(step.arguments.integer("partitions").value_or(1));
     int& known = topics_[changed.value_or(step.arguments.text("name").value_or(""))];
@@ -124,7 +124,7 @@ class StepChecker {
 
   // The step whose answer this step expects or saves.
   const Step* answering_step(const Step& step) const {
-    if (step.verb->name != "await" && step.verb->name != "release") return &step;
+    if (step.verb->effect != Effect::waiting_step) return &step;
     const auto at = answering_.find(step.arguments.text("name").value_or(""));
     return at == answering_.end() ? nullptr : at->second;
   }
@@ -156,10 +156,10 @@ class StepChecker {
       if (step.verb->kind != VerbKind::world) answering_[*given] = &step;
     }
     const std::string name = step.arguments.text("name").value_or("");
-    if (step.verb->name == "await" && !name.empty() && started_.count(name) == 0)
+    if (step.verb->id == Verb::await && !name.empty() && started_.count(name) == 0)
       mistakes_.add(step.place, "no earlier step was started as " + in_quotes(name) +
                                     suggestion(name, {started_.begin(), started_.end()}));
-    if (step.verb->name == "release" && !name.empty() && held_.count(name) == 0)
+    if (step.verb->id == Verb::release && !name.empty() && held_.count(name) == 0)
       mistakes_.add(step.place, "nothing is held as " + in_quotes(name) + " by then" +
                                     suggestion(name, {held_.begin(), held_.end()}));
     if (!ends(step, name)) return;
@@ -171,8 +171,7 @@ class StepChecker {
 
   // What a later step can await or release.
   static std::optional<std::string> name_given_by(const Step& step) {
-    if (step.verb->name == "hold" || step.verb->name == "hold_reply")
-      return step.arguments.text("as");
+    if (step.verb->effect == Effect::holds_messages) return step.arguments.text("as");
     return step.as ? step.as : step.hold;
   }
 
@@ -202,7 +201,7 @@ class StepChecker {
   }
 
   static bool ends(const Step& step, const std::string& name) {
-    const bool is_end = step.verb->name == "await" || step.verb->name == "release";
+    const bool is_end = step.verb->effect == Effect::waiting_step;
     return is_end && step.arguments.text("name") == name;
   }
 
@@ -237,8 +236,8 @@ class StepChecker {
   }
 
   void check_consumed(const Step& step) {
-    if (step.verb->name == "consume") consumers_.insert(step.actor);
-    const bool needs_records = step.verb->name == "transform" || step.arguments.text("offsets");
+    if (step.verb->id == Verb::consume) consumers_.insert(step.actor);
+    const bool needs_records = step.verb->id == Verb::transform || step.arguments.text("offsets");
     if (needs_records && !consumers_.contains(step.actor))
       mistakes_.add(step.place,
                     in_quotes(step.actor) +
@@ -249,7 +248,7 @@ class StepChecker {
 
   // A file whose steps differ by variant is checked as if all of them ran.
   void check_actor(const Step& step) {
-    const std::string_view verb = step.verb->name;
+    const Verb verb = step.verb->id;
     const bool is_told_producer =
         step.arguments.has("producer_id") && step.arguments.has("producer_epoch");
     if (step.verb->needs == Needs::producer && producers_.count(step.actor) == 0 &&
@@ -259,18 +258,18 @@ class StepChecker {
     const bool takes_group = step.verb->find_argument("group") != nullptr;
     if (takes_group && !step.arguments.has("group") && groups_.count(step.actor) == 0)
       mistakes_.add(step.place, in_quotes(step.actor) + " has no group here; name it: group: g");
-    if (verb == "produce") check_records(step);
+    if (verb == Verb::produce) check_records(step);
     check_consumed(step);
-    if (verb == "join_group" && !step.arguments.has("topics") && groups_.count(step.actor) == 0)
+    if (verb == Verb::join_group && !step.arguments.has("topics") && groups_.count(step.actor) == 0)
       mistakes_.add(step.place, "'join_group' needs 'topics' the first time");
-    if (verb == "join" && step.arguments.text("protocol") == "consumer")
+    if (verb == Verb::join && step.arguments.text("protocol") == "consumer")
       for (const char* name : {"session_timeout", "assignor", "owned"})
         if (step.arguments.has(name))
           mistakes_.add(step.place,
                         in_quotes(name) + " applies only to the classic group protocol");
-    if (verb == "init_producer_id") producers_.insert(step.actor);
-    if (takes_group && verb != "delete_groups") groups_.insert(step.actor);
-    if (verb == "crash" && !step.actor.empty() && step.only.empty()) {
+    if (verb == Verb::init_producer_id) producers_.insert(step.actor);
+    if (takes_group && verb != Verb::delete_groups) groups_.insert(step.actor);
+    if (verb == Verb::crash && !step.actor.empty() && step.only.empty()) {
       producers_.erase(step.actor);
       groups_.erase(step.actor);
       consumers_.erase(step.actor);

@@ -4,8 +4,8 @@
 #include <array>
 
 #include "protocol/base/text.h"
-#include "tools/scenario/parse/words.h"
-#include "tools/scenario/verbs/verbs.h"
+#include "tools/scenario/language/verbs.h"
+#include "tools/scenario/language/words.h"
 
 namespace fencepost::scenario {
 

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "tools/scenario/parse/document.h"
+#include "tools/scenario/language/document.h"
 
 namespace fencepost::scenario {
 

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "protocol/base/text.h"
+#include "tools/scenario/language/words.h"
 #include "tools/scenario/parse/client_words.h"
-#include "tools/scenario/parse/words.h"
 
 namespace fencepost::scenario {
 

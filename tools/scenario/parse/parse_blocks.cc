@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cctype>
 
+#include "tools/scenario/language/words.h"
 #include "tools/scenario/parse/parser_parts.h"
-#include "tools/scenario/parse/words.h"
 
 namespace fencepost::scenario {
 
@@ -92,7 +92,7 @@ class BlockParser {
       for (const Node::Entry& entry : step->saves.entries) saved_.insert(entry.key);
       step->only = scope.only;
       parse_teaching_keys(node, scenario_, *step, mistakes_);
-      if (step->verb->name == "relay")
+      if (step->verb->id == Verb::relay)
         std::ranges::move(expand_relay(*step), std::back_inserter(scenario_.steps));
       else
         scenario_.steps.push_back(std::move(*step));

@@ -1,10 +1,10 @@
 // The header key `explore`: how far the exploration of a scenario goes, and what it has to find.
 #include <algorithm>
 
+#include "tools/scenario/language/values.h"
+#include "tools/scenario/language/words.h"
+#include "tools/scenario/parse/parser.h"
 #include "tools/scenario/parse/parser_parts.h"
-#include "tools/scenario/parse/values.h"
-#include "tools/scenario/parse/words.h"
-#include "tools/scenario/parser.h"
 
 namespace fencepost::scenario {
 

@@ -5,15 +5,15 @@
 #include "minibroker/controller/topic_configuration.h"
 #include "minibroker/era.h"
 #include "protocol/base/text.h"
-#include "tools/scenario/parse/feature_levels.h"
+#include "tools/scenario/language/cluster_settings.h"
+#include "tools/scenario/language/feature_levels.h"
+#include "tools/scenario/language/settings.h"
+#include "tools/scenario/language/values.h"
+#include "tools/scenario/language/words.h"
+#include "tools/scenario/parse/parser.h"
 #include "tools/scenario/parse/parser_parts.h"
-#include "tools/scenario/parse/settings.h"
-#include "tools/scenario/parse/values.h"
-#include "tools/scenario/parse/words.h"
-#include "tools/scenario/parser.h"
 #include "tools/scenario/properties/property.h"
 #include "tools/scenario/properties/snapshots.h"
-#include "tools/scenario/run/stage.h"
 
 namespace fencepost::scenario {
 

@@ -1,13 +1,13 @@
 // Consume-transform-produce: the steps behind `relay`, and the topics that its properties compare.
 #include <algorithm>
 
+#include "tools/scenario/language/answer.h"
+#include "tools/scenario/language/saved_values.h"
+#include "tools/scenario/language/values.h"
+#include "tools/scenario/language/words.h"
 #include "tools/scenario/parse/parser_parts.h"
-#include "tools/scenario/parse/saved_values.h"
-#include "tools/scenario/parse/values.h"
-#include "tools/scenario/parse/words.h"
 #include "tools/scenario/properties/property.h"
 #include "tools/scenario/properties/snapshots.h"
-#include "tools/scenario/run/answer.h"
 
 namespace fencepost::scenario {
 
@@ -20,7 +20,7 @@ Step relay_part(Step part, std::string_view verb, const Node& arguments) {
   part.written = map_node({});
   for (const Node::Entry& entry : arguments.entries) {
     const ArgumentSpec* spec = part.verb->find_argument(entry.key);
-    if (spec == nullptr || (entry.key == "version" && verb != "txn_offset_commit")) continue;
+    if (spec == nullptr || (entry.key == "version" && part.verb->duty != Duty::commit)) continue;
     part.written.entries.push_back(entry);
     if (refers_to(entry.value, part.uses))
       part.arguments.set(entry.key, entry.value);
@@ -37,7 +37,7 @@ std::map<std::string, Relay> flows_of_actors(const Scenario& scenario) {
   for (const Step& step : scenario.steps) {
     Relay& flow = flows[step.actor];
     const Arguments& arguments = step.arguments;
-    if (step.verb->name == "consume")
+    if (step.verb->id == Verb::consume)
       for (const TopicPartition& it : arguments.partitions("from")) flow.from.insert(it.topic);
     for (const auto& [partition, offset] : arguments.offsets("offsets"))
       flow.from.insert(partition.topic);
@@ -61,7 +61,7 @@ std::map<std::string, Relay> without_bystanders(const std::map<std::string, Rela
   std::set<std::string> copied_to;
   for (const Step& step : scenario.steps)
     for (const TopicPartition& to : step.arguments.partitions("to")) {
-      if (step.verb->name == "transform") copied_to.insert(to.topic);
+      if (step.verb->id == Verb::transform) copied_to.insert(to.topic);
       if (const auto key = step.arguments.text("key")) topics_by_key[*key].insert(to.topic);
       for (const KeyValue& it : step.arguments.records("records"))
         topics_by_key[it.key.value_or("")].insert(to.topic);

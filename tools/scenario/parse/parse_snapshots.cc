@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <span>
 
+#include "tools/scenario/language/values.h"
+#include "tools/scenario/language/words.h"
 #include "tools/scenario/parse/parser_parts.h"
-#include "tools/scenario/parse/values.h"
-#include "tools/scenario/parse/words.h"
 #include "tools/scenario/properties/snapshots.h"
 
 namespace fencepost::scenario {

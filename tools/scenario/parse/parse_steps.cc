@@ -2,15 +2,15 @@
 #include <algorithm>
 
 #include "protocol/error_code.h"
+#include "tools/scenario/language/matching.h"
+#include "tools/scenario/language/request/expected_fields.h"
+#include "tools/scenario/language/request/request_fields.h"
+#include "tools/scenario/language/saved_values.h"
+#include "tools/scenario/language/values.h"
+#include "tools/scenario/language/words.h"
 #include "tools/scenario/parse/client_words.h"
+#include "tools/scenario/parse/parser.h"
 #include "tools/scenario/parse/parser_parts.h"
-#include "tools/scenario/parse/saved_values.h"
-#include "tools/scenario/parse/values.h"
-#include "tools/scenario/parse/words.h"
-#include "tools/scenario/parser.h"
-#include "tools/scenario/request/expected_fields.h"
-#include "tools/scenario/request/request_fields.h"
-#include "tools/scenario/run/matching.h"
 
 namespace fencepost::scenario {
 
@@ -38,7 +38,7 @@ bool takes_argument(const std::string& step_key, const std::string& name) {
 // What decides the course of a run, or its length, has to be known before it.
 bool takes_saved_value(const VerbSpec& verb, const ArgumentSpec& spec) {
   return spec.type != ArgumentType::duration && spec.name != "api" && spec.name != "as" &&
-         spec.name != "point" && verb.name != "await" && verb.name != "release";
+         spec.name != "point" && verb.effect != Effect::waiting_step;
 }
 
 class StepParser {
@@ -237,7 +237,7 @@ class StepParser {
 
   void check_hold() {
     const bool is_faulty = step_.hold || step_.lose_reply;
-    const bool is_sent = step_.verb->kind == VerbKind::wire || step_.verb->name == "relay";
+    const bool is_sent = step_.verb->kind == VerbKind::wire || step_.verb->id == Verb::relay;
     if (is_faulty && !is_sent)
       mistakes_.add(step_.place,
                     "only a step that sends one Kafka request can be held or lose its reply");

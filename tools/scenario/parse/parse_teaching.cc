@@ -1,8 +1,8 @@
 // The keys of a step that only pages use: `premise`, `harm` and `predict`.
 #include <algorithm>
 
+#include "tools/scenario/language/words.h"
 #include "tools/scenario/parse/parser_parts.h"
-#include "tools/scenario/parse/words.h"
 
 namespace fencepost::scenario {
 

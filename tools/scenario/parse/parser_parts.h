@@ -6,29 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "tools/scenario/scenario.h"
+#include "tools/scenario/language/mistakes.h"
+#include "tools/scenario/language/scenario.h"
 
 namespace fencepost::scenario {
-
-class Mistakes {
- public:
-  void add(Place place, std::string text) { list_.push_back({place, std::move(text)}); }
-  bool empty() const { return list_.empty(); }
-  std::vector<Mistake>& list() { return list_; }
-
-  // Reports every key of the map that is not among `names`.
-  void check_keys(const Node& map, const std::vector<std::string>& names, const std::string& where);
-  // The text of a scalar; reports anything else.
-  std::optional<std::string> text_of(const Node& node, const std::string& name);
-  std::optional<std::int64_t> integer_of(const Node& node, const std::string& name,
-                                         std::int64_t min, std::int64_t max);
-  std::optional<bool> boolean_of(const Node& node, const std::string& name);
-  // A scalar or a list of scalars.
-  std::vector<std::string> texts_of(const Node& node, const std::string& name);
-
- private:
-  std::vector<Mistake> list_;
-};
 
 // `explore: {...}`; the variants and properties are known by then.
 ExploreBounds parse_explore(const Node& node, const Scenario& scenario, Mistakes& mistakes);

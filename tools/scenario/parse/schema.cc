@@ -7,10 +7,10 @@
 #include "minibroker/config/configuration.h"
 #include "minibroker/era.h"
 #include "protocol/base/text.h"
+#include "tools/scenario/language/settings.h"
+#include "tools/scenario/language/verbs.h"
+#include "tools/scenario/parse/parser.h"
 #include "tools/scenario/parse/parser_parts.h"
-#include "tools/scenario/parse/settings.h"
-#include "tools/scenario/parser.h"
-#include "tools/scenario/verbs/verbs.h"
 
 namespace fencepost::scenario {
 

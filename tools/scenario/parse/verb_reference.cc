@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "protocol/base/text.h"
+#include "tools/scenario/language/verbs.h"
 #include "tools/scenario/parse/schema.h"
-#include "tools/scenario/verbs/verbs.h"
 
 namespace fencepost::scenario {
 

@@ -17,9 +17,9 @@ std::map<std::string, std::string> unended_transactions(const StepFacts& facts) 
   for (const Step& step : facts.scenario.steps) {
     if (step.actor.empty() || !step.runs_in(facts.variant)) continue;
     if (const auto id = step.arguments.text("transactional_id")) ids[step.actor] = *id;
-    if (is_part_of_transaction(step.verb->name))
+    if (step.verb->transaction == Transaction::adds)
       open.insert(step.actor);
-    else if (leads_to_markers(step.verb->name) || step.verb->name == "crash")
+    else if (step.verb->transaction == Transaction::ends || step.verb->id == Verb::crash)
       open.erase(step.actor);
   }
   std::map<std::string, std::string> actors;

@@ -5,8 +5,6 @@
 #include <array>
 #include <iterator>
 
-#include "tools/scenario/parser.h"
-
 namespace fencepost::scenario {
 
 namespace {

@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "protocol/base/digest.h"
+#include "tools/scenario/language/scenario.h"
 #include "tools/scenario/properties/cluster_view.h"
 #include "tools/scenario/properties/evidence.h"
-#include "tools/scenario/scenario.h"
 
 namespace fencepost::scenario {
 
@@ -154,5 +154,8 @@ enum class PropertyScope {
   everything,
 };
 PropertyScope scope_for(const std::string& name);
+
+// The properties that `always` and `finally` can name.
+std::vector<std::string> property_names();
 
 }  // namespace fencepost::scenario

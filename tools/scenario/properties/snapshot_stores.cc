@@ -41,20 +41,20 @@ void SnapshotRole::take_request(const Step& step) {
 void SnapshotRole::take(const Step& step) {
   if (step.verb->is_request()) return take_request(step);
   const Arguments& arguments = step.arguments;
-  const std::string_view verb = step.verb->name;
+  const Verb verb = step.verb->id;
   group = arguments.text("group").value_or(group);
   if (step.verb->api == ApiKey::produce)
     for (const TopicPartition& it : arguments.partitions("to"))
       written[it.topic] |= writes_position(step.written);
-  if (verb == "start") {
+  if (verb == Verb::start) {
     written[arguments.text("snapshots").value_or("")] = true;
     committed.emplace(group, arguments.text("input").value_or(""));
   }
-  if (verb.starts_with("join"))
+  if (step.verb->effect == Effect::membership)
     for (const std::string& topic : arguments.texts("topics")) subscribed.emplace(group, topic);
   for (const TopicPartition& it : arguments.partitions("from")) {
-    if (verb == "recover") recovered.insert(it.topic);
-    if (verb == "consume") {
+    if (verb == Verb::recover) recovered.insert(it.topic);
+    if (verb == Verb::consume) {
       subscribed.emplace(group, it.topic);
       consumed = it.topic;
     }

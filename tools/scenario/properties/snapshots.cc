@@ -57,8 +57,8 @@ bool may_be_compacted(const Scenario& scenario, const std::string& topic) {
     return it.settings.contains("log.cleanup.policy");
   };
   const auto configures = [](const Step& it) {
-    return it.verb->is_request() || it.verb->name == "alter_configs" ||
-           it.verb->name == "create_topics";
+    return it.verb->is_request() || it.verb->id == Verb::alter_configs ||
+           it.verb->id == Verb::create_topics;
   };
   return is_snapshot_topic(scenario, topic) || sets_policy(scenario) ||
          std::ranges::any_of(scenario.variants, sets_policy) ||

@@ -8,8 +8,8 @@
 #include <string>
 
 #include "minibroker/events.h"
-#include "tools/scenario/parse/records.h"
-#include "tools/scenario/scenario.h"
+#include "tools/scenario/language/records.h"
+#include "tools/scenario/language/scenario.h"
 
 namespace fencepost::scenario {
 

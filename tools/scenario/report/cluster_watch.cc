@@ -1,6 +1,7 @@
 #include "tools/scenario/report/cluster_watch.h"
 
 #include "tools/scenario/report/step_json.h"
+#include "tools/scenario/view/direct_view.h"
 
 namespace fencepost::scenario {
 
@@ -28,7 +29,11 @@ void ClusterWatch::add(TimelineEvent event) {
     events_.push_back({.text = "further messages of this step are not shown"});
 }
 
-void ClusterWatch::describe(StepReport& step) {
+ClusterView ClusterWatch::view_for(const Scenario& scenario) const {
+  return direct_view(cluster_, scenario, tracker_.state().partitions);
+}
+
+void ClusterWatch::describe(StepReport& step, bool /*is_busy*/) {
   step.changes = tracker_.update(cluster_);
   step.state = lines_.lines_for(*step.changes);
   if (!recorder_) return;

@@ -5,27 +5,24 @@
 #include <set>
 #include <vector>
 
-#include "tools/scenario/report/report.h"
 #include "tools/scenario/report/state_lines.h"
 #include "tools/scenario/report/state_tracker.h"
 #include "tools/scenario/report/timeline/recorder.h"
+#include "tools/scenario/report/watch.h"
 
 namespace fencepost::scenario {
 
-class ClusterWatch {
+class ClusterWatch : public Watch {
  public:
   // The cluster must outlive the watch. Only what `report` will show is recorded.
   ClusterWatch(minibroker::Cluster& cluster, const Report& report);
-  ~ClusterWatch() { cluster_.observe(nullptr); }
+  ~ClusterWatch() override { cluster_.observe(nullptr); }
   ClusterWatch(const ClusterWatch&) = delete;
   ClusterWatch& operator=(const ClusterWatch&) = delete;
 
   // Fills in the changes, state lines and timeline since the previous call.
-  void describe(StepReport& step);
-  // As of the last describe(), with all batches.
-  [[nodiscard]] const std::vector<minibroker::PartitionState>& partitions() const {
-    return tracker_.state().partitions;
-  }
+  void describe(StepReport& step, bool is_busy) override;
+  [[nodiscard]] ClusterView view_for(const Scenario& scenario) const override;
 
  private:
   void add(TimelineEvent event);

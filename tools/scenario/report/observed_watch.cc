@@ -78,8 +78,8 @@ ObservedWatch::ObservedWatch(World& world, const UsedNames& names, const Report&
 }
 
 void ObservedWatch::note_start(const Step& step) {
-  has_processors_ |= step.verb->name == "start";
-  if (step.verb->name != "recover") return;
+  has_processors_ |= step.verb->id == Verb::start;
+  if (step.verb->id != Verb::recover) return;
   const TopicPartition partition = step.arguments.partitions("from").front();
   if (view().gap_in(partition.topic, partition.partition) == nullptr) high_watermarks_[&step] = 0;
   for (const PartitionState& it : view().partitions)

@@ -7,23 +7,24 @@
 #include <string>
 #include <vector>
 
-#include "tools/scenario/report/report.h"
 #include "tools/scenario/report/state_lines.h"
+#include "tools/scenario/report/watch.h"
 #include "tools/scenario/view/cluster_observer.h"
 
 namespace fencepost::scenario {
 
-class ObservedWatch {
+class ObservedWatch : public Watch {
  public:
   // Takes a first look. The world and the names must outlive the watch.
   ObservedWatch(World& world, const UsedNames& names, const Report& report);
 
   // A recovery is judged by the high watermark at its start, which it may never ask for.
-  void note_start(const Step& step);
-  void add_high_watermarks(const Step& step, Deeds& deeds) const;
+  void note_start(const Step& step) override;
+  void add_high_watermarks(const Step& step, Deeds& deeds) const override;
 
   // Looks at the cluster, and fills in what changed. `is_busy`: steps run in the background.
-  void describe(StepReport& step, bool is_busy);
+  void describe(StepReport& step, bool is_busy) override;
+  [[nodiscard]] ClusterView view_for(const Scenario&) const override { return view(); }
   [[nodiscard]] const ClusterView& view() const { return observer_.view(); }
 
  private:

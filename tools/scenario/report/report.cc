@@ -209,7 +209,7 @@ void Report::step(const StepReport& step) {
     result_.known_bug = mismatch_text(step, *step.known_bug) + ". " + written.note;
   result_.duration = step.ended;
   if (failure_ && failure_->line == 0) failure_->line = written.place.line;
-  const bool is_note = written.verb->name == "note";
+  const bool is_note = written.verb->id == Verb::note;
   line(is_note ? Style::plain : Style::title,
        fmt::format(
            "{:>4} {:>8}  {}", step.number, seconds(step.started),

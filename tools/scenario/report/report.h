@@ -11,12 +11,12 @@
 #include <vector>
 
 #include "protocol/base/digest.h"
+#include "tools/scenario/language/answer.h"
 #include "tools/scenario/properties/property.h"
 #include "tools/scenario/report/timeline/event.h"
-#include "tools/scenario/run/answer.h"
-#include "tools/scenario/run/cluster_state.h"
-#include "tools/scenario/run/observed_transport.h"
-#include "tools/scenario/verdict/variant_result.h"
+#include "tools/scenario/report/variant_result.h"
+#include "tools/scenario/traffic/observed_transport.h"
+#include "tools/scenario/view/cluster_state.h"
 
 namespace fencepost::scenario {
 

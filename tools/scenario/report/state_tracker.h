@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "tools/scenario/report/timeline/log_scanner.h"
-#include "tools/scenario/run/cluster_state.h"
+#include "tools/scenario/view/cluster_state.h"
 
 namespace fencepost::scenario {
 

@@ -1,11 +1,9 @@
 scenario_sources += files(
-  'actor.cc',
-  'answer.cc',
-  'cluster_state.cc',
-  'matching.cc',
-  'naming.cc',
-  'observed_transport.cc',
+  'cluster_kind.cc',
+  'engine.cc',
   'setting_notes.cc',
-  'stage.cc',
+  'simulated_cluster.cc',
+  'started_cluster.cc',
+  'visited_cluster.cc',
   'world_choice.cc',
 )

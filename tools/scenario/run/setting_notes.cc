@@ -3,7 +3,7 @@
 #include "minibroker/config/adjusted_settings.h"
 #include "minibroker/config/configuration.h"
 #include "protocol/base/text.h"
-#include "tools/scenario/parse/feature_levels.h"
+#include "tools/scenario/language/feature_levels.h"
 
 namespace fencepost::scenario {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/scenario/scenario.h"
+#include "tools/scenario/language/scenario.h"
 
 namespace fencepost::scenario {
 

@@ -2,8 +2,8 @@
 // WorldSource, or nowhere.
 #pragma once
 
-#include "tools/scenario/engine.h"
 #include "tools/scenario/guest/cluster_survey.h"
+#include "tools/scenario/run/engine.h"
 #include "tools/scenario/run/world_source.h"
 
 namespace fencepost::scenario {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "tools/faults/fault_target.h"
-#include "tools/scenario/scenario.h"
+#include "tools/scenario/language/scenario.h"
 #include "tools/simulation/world.h"
 
 namespace fencepost::scenario {

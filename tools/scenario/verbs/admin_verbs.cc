@@ -241,16 +241,16 @@ asio::awaitable<void> api_versions(StepRun& run) {
 
 std::span<const VerbAction> admin_actions() {
   static constexpr std::array actions{
-      VerbAction{"find_coordinator", find_coordinator},
-      VerbAction{"describe_transactions", describe_transactions},
-      VerbAction{"describe_producers", describe_producers},
-      VerbAction{"write_txn_markers", write_txn_markers},
-      VerbAction{"create_topics", create_topics},
-      VerbAction{"delete_records", delete_records},
-      VerbAction{"describe_groups", describe_groups},
-      VerbAction{"offset_delete", offset_delete},
-      VerbAction{"metadata", metadata},
-      VerbAction{"api_versions", api_versions},
+      VerbAction{Verb::find_coordinator, find_coordinator},
+      VerbAction{Verb::describe_transactions, describe_transactions},
+      VerbAction{Verb::describe_producers, describe_producers},
+      VerbAction{Verb::write_txn_markers, write_txn_markers},
+      VerbAction{Verb::create_topics, create_topics},
+      VerbAction{Verb::delete_records, delete_records},
+      VerbAction{Verb::describe_groups, describe_groups},
+      VerbAction{Verb::offset_delete, offset_delete},
+      VerbAction{Verb::metadata, metadata},
+      VerbAction{Verb::api_versions, api_versions},
   };
   return actions;
 }

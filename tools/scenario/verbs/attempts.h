@@ -9,7 +9,7 @@
 #include "client/admin/topics.h"
 #include "client/consumer/reader.h"
 #include "client/routing/response_error.h"
-#include "tools/scenario/run/actor.h"
+#include "tools/scenario/verbs/actor.h"
 
 namespace fencepost::scenario {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "tools/scenario/language/default_timeouts.h"
 #include "tools/scenario/verbs/attempts.h"
-#include "tools/scenario/verbs/default_timeouts.h"
 #include "tools/scenario/verbs/offset_calls.h"
 
 namespace fencepost::scenario {
@@ -243,13 +243,13 @@ asio::awaitable<std::optional<std::int64_t>> await_committed_offset(
 
 std::span<const VerbAction> group_actions() {
   static constexpr std::array actions{
-      VerbAction{"join", join},
-      VerbAction{"join_group", join_group},
-      VerbAction{"sync_group", sync_group},
-      VerbAction{"heartbeat", heartbeat},
-      VerbAction{"leave_group", leave_group},
-      VerbAction{"offset_commit", offset_commit},
-      VerbAction{"offset_fetch", offset_fetch},
+      VerbAction{Verb::join, join},
+      VerbAction{Verb::join_group, join_group},
+      VerbAction{Verb::sync_group, sync_group},
+      VerbAction{Verb::heartbeat, heartbeat},
+      VerbAction{Verb::leave_group, leave_group},
+      VerbAction{Verb::offset_commit, offset_commit},
+      VerbAction{Verb::offset_fetch, offset_fetch},
   };
   return actions;
 }

@@ -4,7 +4,7 @@
 // are.
 #pragma once
 
-#include "tools/scenario/run/actor.h"
+#include "tools/scenario/verbs/actor.h"
 
 namespace fencepost::scenario {
 

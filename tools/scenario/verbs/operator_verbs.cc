@@ -2,7 +2,7 @@
 // function makes one attempt, and retried() turns it into a verb.
 #include <array>
 
-#include "tools/scenario/parse/settings.h"
+#include "tools/scenario/language/settings.h"
 #include "tools/scenario/verbs/attempts.h"
 #include "tools/scenario/verbs/operator_responses.h"
 
@@ -227,17 +227,17 @@ Task<AdminResult> send_list_reassignments(StepRun& run, CallOptions options) {
 
 std::span<const VerbAction> operator_actions() {
   static constexpr std::array actions{
-      VerbAction{"alter_partition_reassignments", retried<send_alter_reassignments>},
-      VerbAction{"create_partitions", retried<send_create_partitions>},
-      VerbAction{"delete_groups", retried<send_delete_groups>},
-      VerbAction{"delete_topics", retried<send_delete_topics>},
-      VerbAction{"describe_configs", retried<send_describe_configs>},
-      VerbAction{"elect_leaders", retried<send_elect_leaders>},
-      VerbAction{"alter_configs", retried<send_alter_configs>},
-      VerbAction{"list_partition_reassignments", retried<send_list_reassignments>},
-      VerbAction{"list_transactions", retried<send_list_transactions>},
-      VerbAction{"request", send_any_request},
-      VerbAction{"update_features", retried<send_update_features>},
+      VerbAction{Verb::alter_partition_reassignments, retried<send_alter_reassignments>},
+      VerbAction{Verb::create_partitions, retried<send_create_partitions>},
+      VerbAction{Verb::delete_groups, retried<send_delete_groups>},
+      VerbAction{Verb::delete_topics, retried<send_delete_topics>},
+      VerbAction{Verb::describe_configs, retried<send_describe_configs>},
+      VerbAction{Verb::elect_leaders, retried<send_elect_leaders>},
+      VerbAction{Verb::alter_configs, retried<send_alter_configs>},
+      VerbAction{Verb::list_partition_reassignments, retried<send_list_reassignments>},
+      VerbAction{Verb::list_transactions, retried<send_list_transactions>},
+      VerbAction{Verb::request, send_any_request},
+      VerbAction{Verb::update_features, retried<send_update_features>},
   };
   return actions;
 }

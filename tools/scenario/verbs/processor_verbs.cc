@@ -3,9 +3,9 @@
 
 #include "client/consumer/reader.h"
 #include "protocol/base/text.h"
-#include "tools/scenario/run/actor.h"
-#include "tools/scenario/verbs/default_timeouts.h"
-#include "tools/scenario/view/used_names.h"
+#include "tools/scenario/language/default_timeouts.h"
+#include "tools/scenario/traffic/used_names.h"
+#include "tools/scenario/verbs/actor.h"
 #include "tools/simulation/frames.h"
 #include "tools/simulation/host/hosted_processor.h"
 
@@ -105,14 +105,14 @@ Answer launch_processor(StepRun& run) {
 
 // Start, pause, resume and kill take no time.
 asio::awaitable<void> signal_processor(StepRun& run) {
-  const std::string_view verb = run.step->verb->name;
-  if (verb == "start") {
+  const Verb verb = run.step->verb->id;
+  if (verb == Verb::start) {
     run.answer = launch_processor(run);
   } else if (ActorProcess* process = running_process(run)) {
     process->pause_before = run.arguments().text("before");
-    if (verb == "pause" && !process->pause_before) process->host->pause();
-    if (verb == "resume") process->host->resume();
-    if (verb == "kill") process->host->kill();
+    if (verb == Verb::pause && !process->pause_before) process->host->pause();
+    if (verb == Verb::resume) process->host->resume();
+    if (verb == Verb::kill) process->host->kill();
   }
   co_return;
 }
@@ -185,9 +185,9 @@ asio::awaitable<void> await_processor_state(StepRun& run) {
 }
 
 constexpr std::array processor_verb_actions{
-    VerbAction{"start", signal_processor},  VerbAction{"pause", signal_processor},
-    VerbAction{"resume", signal_processor}, VerbAction{"kill", signal_processor},
-    VerbAction{"stop", stop_processor},     VerbAction{"state", await_processor_state},
+    VerbAction{Verb::start, signal_processor},  VerbAction{Verb::pause, signal_processor},
+    VerbAction{Verb::resume, signal_processor}, VerbAction{Verb::kill, signal_processor},
+    VerbAction{Verb::stop, stop_processor},     VerbAction{Verb::state, await_processor_state},
 };
 
 }  // namespace

@@ -3,9 +3,9 @@
 #include <array>
 
 #include "fencing/generation_fence.h"
-#include "tools/scenario/parse/records.h"
+#include "tools/scenario/language/default_timeouts.h"
+#include "tools/scenario/language/records.h"
 #include "tools/scenario/verbs/attempts.h"
-#include "tools/scenario/verbs/default_timeouts.h"
 #include "tools/scenario/verbs/offset_calls.h"
 
 namespace fencepost::scenario {
@@ -125,7 +125,7 @@ NewRecord record_of(const StepRun& run, const KeyValue& it) {
 }
 
 std::vector<KeyValue> written_records(const StepRun& run) {
-  if (run.step->verb->name == "transform") {
+  if (run.step->verb->id == Verb::transform) {
     std::vector<KeyValue> outputs = run.actor->consumed->records;
     for (KeyValue& it : outputs)
       if (it.value) *it.value += run.arguments().text("append").value_or("");
@@ -297,13 +297,13 @@ asio::awaitable<void> within_transaction(StepRun& run) {
 
 std::span<const VerbAction> producer_actions() {
   static constexpr std::array actions{
-      VerbAction{"init_producer_id", init_producer_id},
-      VerbAction{"add_partitions_to_txn", within_transaction<add_partitions_to_txn>},
-      VerbAction{"produce", within_transaction<produce>},
-      VerbAction{"transform", within_transaction<produce>},
-      VerbAction{"add_offsets_to_txn", within_transaction<add_offsets_to_txn>},
-      VerbAction{"txn_offset_commit", within_transaction<txn_offset_commit>},
-      VerbAction{"end_txn", end_txn},
+      VerbAction{Verb::init_producer_id, init_producer_id},
+      VerbAction{Verb::add_partitions_to_txn, within_transaction<add_partitions_to_txn>},
+      VerbAction{Verb::produce, within_transaction<produce>},
+      VerbAction{Verb::transform, within_transaction<produce>},
+      VerbAction{Verb::add_offsets_to_txn, within_transaction<add_offsets_to_txn>},
+      VerbAction{Verb::txn_offset_commit, within_transaction<txn_offset_commit>},
+      VerbAction{Verb::end_txn, end_txn},
   };
   return actions;
 }

@@ -5,8 +5,8 @@
 #include "client/consumer/reader.h"
 #include "fencing/recover_snapshots.h"
 #include "protocol/base/utf8.h"
-#include "tools/scenario/parse/records.h"
-#include "tools/scenario/report/wire_text.h"
+#include "tools/scenario/language/records.h"
+#include "tools/scenario/traffic/wire_text.h"
 #include "tools/scenario/verbs/attempts.h"
 #include "tools/scenario/verbs/reader_mistakes.h"
 #include "tools/scenario/view/broker_links.h"
@@ -316,12 +316,12 @@ asio::awaitable<void> recover(StepRun& run) {
 
 std::span<const VerbAction> read_actions() {
   static constexpr std::array actions{
-      VerbAction{"list_offsets", list_offsets},
-      VerbAction{"watermarks", watermarks},
-      VerbAction{"fetch", fetch},
-      VerbAction{"read", read},
-      VerbAction{"consume", consume},
-      VerbAction{"recover", recover},
+      VerbAction{Verb::list_offsets, list_offsets},
+      VerbAction{Verb::watermarks, watermarks},
+      VerbAction{Verb::fetch, fetch},
+      VerbAction{Verb::read, read},
+      VerbAction{Verb::consume, consume},
+      VerbAction{Verb::recover, recover},
   };
   return actions;
 }

@@ -10,6 +10,7 @@
 #include "client/consumer/visible_records.h"
 #include "protocol/base/result.h"
 #include "protocol/messages/fetch.h"
+#include "tools/scenario/language/verbs.h"
 
 namespace fencepost::scenario {
 
@@ -28,10 +29,6 @@ enum class ReaderMistake {
   moves_by_records,
 };
 
-// For the verb table: "waits_for_last_record|...".
-constexpr std::string_view reader_mistake_choices =
-    "waits_for_last_record|ignores_empty_polls|filters_nothing|trusts_list_order|"
-    "expects_every_abort|moves_by_records";
 std::optional<ReaderMistake> parse_reader_mistake(std::string_view name);
 
 // What one answer gives to a reader.

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "tools/scenario/scenario.h"
-#include "tools/scenario/verdict/variant_result.h"
+#include "tools/scenario/language/scenario.h"
+#include "tools/scenario/report/variant_result.h"
 
 namespace fencepost::scenario {
 

@@ -8,7 +8,7 @@ PropertyReport unchecked_property(const std::string& property, std::string reaso
 
 bool PropertyVerdicts::is_judged_in(const Variant& variant, const std::string& property) {
   const auto [at, is_new] = judged_.try_emplace(variant.name);
-  if (is_new) at->second = properties_judged_in(scenario_, variant, as_version_);
+  if (is_new) at->second = simulate_(variant);
   return at->second.contains(property);
 }
 

@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "tools/scenario/engine.h"
+#include "tools/scenario/report/report.h"
 
 namespace fencepost::scenario {
 
@@ -14,9 +14,12 @@ namespace fencepost::scenario {
 // them. The others are then simulated, which keeps a verdict independent of which variants run.
 class PropertyVerdicts {
  public:
+  // Simulates a variant, and returns the properties that had something to judge.
+  using Simulate = std::function<std::set<std::string>(const Variant&)>;
+
   // The scenario must outlive it.
-  PropertyVerdicts(const Scenario& scenario, std::optional<std::string> as_version)
-      : scenario_(scenario), as_version_(std::move(as_version)) {}
+  PropertyVerdicts(const Scenario& scenario, Simulate simulate)
+      : scenario_(scenario), simulate_(std::move(simulate)) {}
 
   PropertyReport unbroken(const Variant& variant, const std::string& property,
                           const Evidence& evidence);
@@ -25,7 +28,7 @@ class PropertyVerdicts {
   bool is_judged_in(const Variant& variant, const std::string& property);
 
   const Scenario& scenario_;
-  std::optional<std::string> as_version_;
+  Simulate simulate_;
   std::map<std::string, std::set<std::string>> judged_;  // by variant
 };
 

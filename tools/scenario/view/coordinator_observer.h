@@ -7,8 +7,8 @@
 #include <string>
 
 #include "protocol/coordinator_type.h"
+#include "tools/scenario/traffic/used_names.h"
 #include "tools/scenario/view/broker_links.h"
-#include "tools/scenario/view/used_names.h"
 
 namespace fencepost::scenario {
 

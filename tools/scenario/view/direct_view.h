@@ -2,8 +2,8 @@
 #pragma once
 
 #include "minibroker/cluster.h"
+#include "tools/scenario/language/scenario.h"
 #include "tools/scenario/properties/cluster_view.h"
-#include "tools/scenario/scenario.h"
 
 namespace fencepost::scenario {
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "protocol/messages/fetch.h"
+#include "tools/scenario/traffic/used_names.h"
 #include "tools/scenario/view/broker_links.h"
-#include "tools/scenario/view/used_names.h"
 
 namespace fencepost::scenario {
 

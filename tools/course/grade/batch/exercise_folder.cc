@@ -8,7 +8,7 @@
 
 #include "protocol/base/text.h"
 #include "tools/course/assets.h"
-#include "tools/scenario/parse/words.h"
+#include "tools/scenario/language/words.h"
 
 namespace fencepost::grade {
 

@@ -6,7 +6,7 @@
 #include <span>
 
 #include "protocol/base/text.h"
-#include "tools/scenario/parse/words.h"
+#include "tools/scenario/language/words.h"
 
 namespace fencepost::grade {
 

@@ -2,8 +2,9 @@
 
 #include <algorithm>
 
+#include "tools/scenario/parse/parser.h"
 #include "tools/scenario/parse/parser_parts.h"
-#include "tools/scenario/parser.h"
+#include "tools/scenario/stage/stepper.h"
 
 namespace fencepost::grade {
 
@@ -71,8 +72,9 @@ scenario::Answer RelayWorld::run(const std::string& actor, const std::string& st
     scenario_text_ += "  - close: {api: " + std::string(to_string(key)) + "}\n";
   }
   const Instant start = stage_.now();
-  const std::shared_ptr<scenario::StepRun> running = stage_.start(parsed, {});
-  CHECK(stage_.finish(*running));
+  const scenario::Stepped stepped = scenario::Stepper(stage_).start(parsed);
+  CHECK(stepped.state == scenario::Stepped::State::done);
+  const std::shared_ptr<scenario::StepRun>& running = stepped.run;
   stage_.world().settle();
   for (const auto& it : running->actor->transport.take_exchanges())
     if (!is_background_request(*it)) traffic_.requests.push_back(*it);

@@ -2,7 +2,7 @@
 // their requests. A copy continues independently.
 #pragma once
 
-#include "tools/scenario/run/stage.h"
+#include "tools/scenario/stage/stage.h"
 
 namespace fencepost::grade {
 

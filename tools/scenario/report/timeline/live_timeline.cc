@@ -7,7 +7,7 @@
 #include "minibroker/server/control/state_json.h"
 #include "minibroker/sim/world.h"
 #include "tools/scenario/report/timeline/recorder.h"
-#include "tools/scenario/run/cluster_state.h"
+#include "tools/scenario/report/timeline/state_recorder.h"
 
 namespace fencepost::scenario {
 

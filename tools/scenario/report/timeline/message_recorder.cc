@@ -5,7 +5,7 @@
 #include "minibroker/base/internal_topics.h"
 #include "minibroker/sim/world.h"
 #include "protocol/frames.h"
-#include "tools/scenario/report/wire_text.h"
+#include "tools/scenario/traffic/wire_text.h"
 #include "tools/scenario/view/broker_links.h"
 
 namespace fencepost::scenario {

@@ -10,7 +10,7 @@
 #include "minibroker/cluster.h"
 #include "minibroker/faults/observer.h"
 #include "tools/scenario/report/timeline/event.h"
-#include "tools/scenario/run/topic_names.h"
+#include "tools/scenario/traffic/topic_names.h"
 
 namespace fencepost::scenario {
 

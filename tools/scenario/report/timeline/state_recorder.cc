@@ -195,4 +195,10 @@ void StateRecorder::scan_group(const GroupState& old, const GroupState& group) {
   emit(std::move(event));
 }
 
+nlohmann::ordered_json picture_of(const minibroker::Cluster& cluster) {
+  std::vector<TimelineEvent> events;
+  StateRecorder(cluster, [&events](TimelineEvent it) { events.push_back(std::move(it)); }).scan();
+  return timeline_json(events);
+}
+
 }  // namespace fencepost::scenario

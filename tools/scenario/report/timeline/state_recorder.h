@@ -44,4 +44,7 @@ class StateRecorder {
   bool is_first_ = true;
 };
 
+// The cluster as Fencepost.drawState() in tools/scenario/page takes it.
+nlohmann::ordered_json picture_of(const minibroker::Cluster& cluster);
+
 }  // namespace fencepost::scenario

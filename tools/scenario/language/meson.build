@@ -1,0 +1,15 @@
+scenario_sources += files(
+  'answer.cc',
+  'cluster_settings.cc',
+  'cluster_step_checks.cc',
+  'document.cc',
+  'matching.cc',
+  'mistakes.cc',
+  'naming.cc',
+  'records.cc',
+  'saved_values.cc',
+  'scenario.cc',
+  'settings.cc',
+  'values.cc',
+  'words.cc',
+)

@@ -1,0 +1,33 @@
+// Records as scenarios write them and results show them: k=v, or {key: k, value: v, headers: ...}.
+// In the short form, null is no value and "null" is that text.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "protocol/records/record_batch.h"
+#include "tools/scenario/language/scenario.h"
+
+namespace fencepost::scenario {
+
+// "k1=s1"; "k1" alone and "k1=null" are tombstones.
+KeyValue parse_record(std::string_view text);
+// Either form. Errors: invalid_argument, without a place.
+Result<KeyValue> parse_record_node(const Node& node);
+// {a: b}, or [a=b, a=c] where a key repeats. Errors likewise.
+Result<std::vector<Header>> parse_headers(const Node& node);
+
+// A key or a value in the short form.
+std::string nullable_text_of(const std::optional<std::string>& text);
+// The short form, followed by the headers if there are any.
+std::string to_string(const KeyValue& record);
+// A scalar with that text, and with the entries key, value and headers.
+Node record_node(const KeyValue& record);
+
+KeyValue exact_record(const protocol::Record& record);
+// With binary keys and values in hexadecimal.
+KeyValue readable_record(const protocol::Record& record);
+protocol::NewRecord new_record(const KeyValue& record, std::int64_t timestamp_ms);
+
+}  // namespace fencepost::scenario

@@ -1,0 +1,81 @@
+// The way through a file: YAML, header, steps, and what must fit between them.
+#include "tools/scenario/parse/parser.h"
+
+#include <algorithm>
+
+#include "protocol/base/text.h"
+#include "tools/scenario/language/cluster_step_checks.h"
+#include "tools/scenario/language/values.h"
+#include "tools/scenario/language/words.h"
+#include "tools/scenario/parse/indentation.h"
+#include "tools/scenario/parse/parser_parts.h"
+
+namespace fencepost::scenario {
+
+namespace {
+
+// A step's key that has lost all its indentation is valid YAML.
+void name_outdented_keys(const Node& root, Mistakes& mistakes) {
+  for (const Node::Entry& entry : root.entries)
+    if (is_key_of_step(entry.key))
+      mistakes.add(entry.place,
+                   "wrong indentation: '" + entry.key + "' belongs to a step, so indent it");
+}
+
+}  // namespace
+
+bool is_key_of_step(const std::string& key) {
+  if (std::ranges::count(scenario_keys(), key) != 0) return false;
+  const std::size_t dot = key.find('.');
+  return std::ranges::count(step_options(), key, &StepOption::name) != 0 ||
+         (dot != std::string::npos && find_actor_verb(key.substr(dot + 1)) != nullptr);
+}
+
+ParsedScenario parse_scenario_tree(const std::string& file, const Node& root,
+                                   TargetCluster target) {
+  ParsedScenario parsed;
+  parsed.scenario.target = target;
+  parsed.scenario.file = file;
+  Mistakes mistakes;
+  if (!root.is_map()) {
+    mistakes.add(root.place, "a scenario is a map with title, topics and steps");
+  } else {
+    parse_header(root, parsed.scenario, mistakes);
+    name_outdented_keys(root, mistakes);
+    const Node* steps = root.find("steps");
+    if (steps == nullptr) mistakes.add(root.place, "a scenario needs 'steps'");
+    if (steps != nullptr) parse_steps(*steps, parsed.scenario, mistakes);
+    check_steps(parsed.scenario, mistakes);
+    infer_coordinator_types(parsed.scenario);
+    parse_relays(root, parsed.scenario, mistakes);
+    parse_snapshots(root, parsed.scenario, mistakes);
+    check_crashing_actors(parsed.scenario, mistakes);
+  }
+  std::vector<Mistake>& all = parsed.mistakes = std::move(mistakes.list());
+  std::sort(all.begin(), all.end());
+  all.erase(std::unique(all.begin(), all.end()), all.end());  // of repeated steps
+  return parsed;
+}
+
+ParsedScenario parse_scenario(const std::string& file, const std::string& text,
+                              TargetCluster target) {
+  ParsedScenario parsed;
+  parsed.scenario.file = file;
+  const Node root = parse_document(text, parsed.mistakes);
+  if (parsed.mistakes.empty()) parsed = parse_scenario_tree(file, root, target);
+  name_wrong_indentation(text, parsed.mistakes);
+  std::sort(parsed.mistakes.begin(), parsed.mistakes.end());
+  return parsed;
+}
+
+std::string to_string(const std::string& file, const Mistake& mistake) {
+  return file + ":" + std::to_string(mistake.place.line) + ":" +
+         std::to_string(mistake.place.column) + ": " + mistake.text;
+}
+
+std::vector<std::string> local_outcome_names() {
+  return {"NONE",    "UNKNOWN_OUTCOME", "REFUSED_LOCALLY", "REFUSED",
+          "STALLED", "CANNOT_CONNECT",  "FALLEN_OVER",     "TRUNCATED"};
+}
+
+}  // namespace fencepost::scenario

@@ -1,8 +1,0 @@
-# The `request` step: any API, by the codec's field tables.
-scenario_sources += files(
-  'expected_fields.cc',
-  'message_field.cc',
-  'request_fields.cc',
-  'request_verb.cc',
-  'response_fields.cc',
-)

@@ -1,0 +1,4 @@
+scenario_sources += files(
+  'stage.cc',
+  'stepper.cc',
+)

@@ -1,0 +1,152 @@
+// Somebody in a scenario: a client of its own with what earlier answers gave it, and one step that
+// it is doing.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "client/group/consumer_member.h"
+#include "client/group/group_member.h"
+#include "client/producer/transactional_session.h"
+#include "client/routing/cluster_client.h"
+#include "tools/scenario/language/answer.h"
+#include "tools/scenario/language/naming.h"
+#include "tools/scenario/properties/property.h"
+#include "tools/scenario/traffic/observed_transport.h"
+#include "tools/scenario/view/offer.h"
+#include "tools/simulation/world.h"
+
+namespace fencepost::scenario {
+
+struct ActorProcess;
+
+using client::ConsumerMember;
+
+// What an actor's last `consume` read.
+struct Consumed {
+  std::vector<KeyValue> records;
+  OffsetMap next_offsets;
+};
+
+struct Actor {
+  Actor(std::string actor_name, World& world, TopicNames& names);
+  // The same one, which has to be idle, in a copy of its world.
+  Actor(const Actor& other, World& world, TopicNames& names);
+  bool is_idle() const { return client.is_idle() && !transport.is_holding(); }
+  // Whether it has joined that group by the consumer protocol (KIP-848).
+  bool uses_consumer_protocol(const std::string& group_name) const;
+
+  std::string name;
+  ObservedTransport transport;
+  client::ClusterClient client;
+  // The current one is the last; earlier ones may still have a request in flight.
+  std::vector<std::unique_ptr<client::TransactionalSession>> sessions;
+  std::map<std::string, std::unique_ptr<client::GroupMember>> members;  // by group
+  std::map<std::string, ConsumerMember> consumers;                      // likewise
+  // Its Processors; all but the last have ended.
+  std::vector<std::shared_ptr<ActorProcess>> processes;
+  std::string group;  // the last one that it named
+  // Of the open transaction.
+  std::set<TopicPartition> added_partitions;
+  std::set<std::string> added_groups;
+  int transaction = 0;               // its number, of those in which the actor asked for something
+  bool is_transaction_used = false;  // it has, in this one
+  bool has_transaction_failed = false;  // one of its steps has
+  std::optional<Consumed> consumed;
+
+  // The number for what it asks for now.
+  int use_transaction() {
+    is_transaction_used = true;
+    return transaction;
+  }
+  // What it asks for from now on belongs to another one.
+  void leave_transaction() {
+    transaction += std::exchange(is_transaction_used, false) ? 1 : 0;
+    has_transaction_failed = false;
+  }
+};
+
+// A step under way. It lives until its coroutine has ended.
+struct StepRun {
+  const Step* step = nullptr;
+  Actor* actor = nullptr;
+  World* world = nullptr;
+  const Naming* naming = nullptr;
+  const Scenario* scenario = nullptr;
+  Fence fence = Fence::none;
+  std::vector<std::string> expected_errors;  // these are answers, not reasons to try again
+  Answer answer;
+  Deeds deeds;
+  bool is_done = false;
+  int transaction_protocol = 2;
+  const ClusterOffer* offer = nullptr;  // only on an existing cluster
+
+  const Arguments& arguments() const { return step->arguments; }
+  // What the defaults of the step's arguments have to fit.
+  const ClusterOffer& limits() const;
+  client::CallOptions call_options() const;
+  bool is_final(protocol::ErrorCode code) const;
+  bool is_final(const Error& error) const;
+  // Whether the step is not there for this very outcome.
+  bool may_ask_again(const std::string& outcome) const;
+  // Others go on while it does.
+  bool is_in_background() const { return step->hold.has_value() || step->as.has_value(); }
+};
+
+// Paces a step that begins again after an error. The first retry follows at once.
+class StepRetries {
+ public:
+  // Waits for the next attempt. Returns false instead if the step expects the run's outcome, has
+  // retries off, or has retried for a minute.
+  asio::awaitable<bool> pause(StepRun& run);
+
+ private:
+  std::optional<Instant> deadline_;
+  Duration backoff_{};
+};
+
+// Applies the step's `hold` or `lose_reply` to the actor's next request of the step's API.
+void arm_step_faults(const Step& step, Actor& actor);
+
+// Adds to the run's deeds how the group answered its commit of offsets, if its actor is a member.
+void note_member_commit(StepRun& run, const std::string& group);
+
+// Does what the step's verb says and leaves the answer in the run.
+asio::awaitable<void> perform(StepRun& run);
+
+struct VerbAction {
+  Verb verb;
+  asio::awaitable<void> (*perform)(StepRun&);
+};
+// The groups of verbs, each in a file of its own.
+std::span<const VerbAction> producer_actions();
+std::span<const VerbAction> group_actions();
+std::span<const VerbAction> read_actions();
+std::span<const VerbAction> admin_actions();
+std::span<const VerbAction> processor_actions();
+std::span<const VerbAction> operator_actions();
+void kill_processor(Actor& actor);
+// The verb `request`.
+asio::awaitable<void> send_any_request(StepRun& run);
+// `join` with protocol consumer.
+asio::awaitable<void> join_consumer_group(StepRun& run);
+// `heartbeat` of a member of the consumer group protocol.
+asio::awaitable<void> heartbeat_consumer_group(StepRun& run);
+// One heartbeat of the consumer group protocol; the response updates `member`.
+asio::awaitable<void> send_consumer_heartbeat(StepRun& run, ConsumerMember& member);
+// The group's committed offset, or -1. On failure nothing, with the reason in the run's answer.
+asio::awaitable<std::optional<std::int64_t>> await_committed_offset(
+    StepRun& run, const TopicPartition& partition);
+// The step's `offsets`, with `consumed` resolved.
+OffsetMap offsets_to_commit(const StepRun& run);
+// Whether the step sends no request because the actor's last `consume` found no records.
+bool has_nothing_to_send(const Step& step, const Actor& actor);
+
+}  // namespace fencepost::scenario
