@@ -65,7 +65,7 @@ const std::map<std::string, std::vector<std::set<std::string>>> floors = {
          {"explore", "kafka", "labs", "page"},
          {"run"},
          {"guest", "verdict"},
-         {"report"},
+         {"report", "workers"},
          {"stage"},
          {"verbs"},
          {"parse", "view"},

@@ -19,6 +19,7 @@ subdir('scenario/traffic')
 subdir('scenario/view')
 subdir('scenario/verbs')
 subdir('scenario/stage')
+subdir('scenario/workers')
 subdir('scenario/report')
 subdir('scenario/guest')
 subdir('scenario/verdict')
@@ -31,7 +32,7 @@ scenario_dependencies = [minibroker_server, client, fencing, real_cluster_depend
 # The tables have names of their own for the types of arguments.
 verbs_sources = files('scenario/language/actor_verb_table.cc', 'scenario/language/verbs.cc',
   'scenario/language/operator_verb_table.cc', 'scenario/language/processor_verb_table.cc',
-  'scenario/language/world_verb_table.cc')
+  'scenario/language/worker_verb_table.cc', 'scenario/language/world_verb_table.cc')
 verbs_lib = static_library('verbs', verbs_sources, dependencies: scenario_dependencies)
 scenario_lib = static_library('scenario', scenario_sources, link_with: verbs_lib, cpp_args: cold,
   dependencies: scenario_dependencies, override_options: hardly_optimised)

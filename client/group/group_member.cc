@@ -43,6 +43,13 @@ std::set<std::string> revoking_static_members(
   return members;
 }
 
+// The member id behind one character that sorts it. A member id starts with the client id.
+std::string ranked_id(const std::string& member_id, const std::vector<std::string>& client_order) {
+  const auto at = std::ranges::find_if(
+      client_order, [&](const std::string& it) { return member_id.starts_with(it + "-"); });
+  return static_cast<char>('0' + (at - client_order.begin())) + member_id;
+}
+
 }  // namespace
 
 GroupMember::GroupMember(ClusterClient& cluster, GroupMemberOptions options)
@@ -199,14 +206,15 @@ bool GroupMember::drop_unsubscribed() {
                             }) > 0;
 }
 
-Task<std::vector<protocol::SyncGroupRequest::SyncGroupRequestAssignment>> GroupMember::assign() {
+Task<std::vector<protocol::SyncGroupRequest::SyncGroupRequestAssignment>> GroupMember::assign(
+    const std::vector<std::string>& client_order) {
   std::vector<Subscriber> subscribers;
   std::set<std::string> topics;
   for (const auto& member : members_) {
     Result<Subscriber> subscriber = decode_subscription(member.metadata);
     if (!subscriber) co_return subscriber.error();
     topics.insert(subscriber->topics.begin(), subscriber->topics.end());
-    subscriber->member_id = member.member_id;
+    subscriber->member_id = ranked_id(member.member_id, client_order);
     subscriber->group_instance_id = member.group_instance_id;
     subscribers.push_back(std::move(subscriber).value());
   }
@@ -223,7 +231,7 @@ Task<std::vector<protocol::SyncGroupRequest::SyncGroupRequestAssignment>> GroupM
   std::ranges::sort(subscribers, {}, &Subscriber::member_id);
   for (const Subscriber& it : subscribers) {
     auto& assignment = assignments.emplace_back();
-    assignment.member_id = it.member_id;
+    assignment.member_id = it.member_id.substr(1);
     assignment.assignment =
         encode_assignment(assigned.at(it.member_id), revoking.contains(it.member_id),
                           it.group_instance_id ? basis_of(it.topics, partition_counts_) : "");
@@ -232,6 +240,11 @@ Task<std::vector<protocol::SyncGroupRequest::SyncGroupRequestAssignment>> GroupM
 }
 
 Task<protocol::SyncGroupResponse> GroupMember::sync_group(MemberOverrides overrides) {
+  return sync_group(std::move(overrides), {});
+}
+
+Task<protocol::SyncGroupResponse> GroupMember::sync_group(MemberOverrides overrides,
+                                                          std::vector<std::string> client_order) {
   const GroupMetadata shown = metadata(overrides);
   protocol::SyncGroupRequest request;
   request.group_id = shown.group_id;
@@ -242,7 +255,7 @@ Task<protocol::SyncGroupResponse> GroupMember::sync_group(MemberOverrides overri
   request.protocol_name = name_of(selected_.value_or(options_.assignor));
   if (is_leader()) {
     Result<std::vector<protocol::SyncGroupRequest::SyncGroupRequestAssignment>> assigned =
-        co_await assign();
+        co_await assign(client_order);
     if (!assigned) co_return assigned.error();
     if (!skips_assignment_) request.assignments = std::move(assigned).value();
   }

@@ -74,6 +74,11 @@ class GroupMember {
   // API 14. The leader of the generation assigns; that takes the partition counts, looked
   // up before. A topic that is missing has no partitions. A success replaces the assignment.
   Task<protocol::SyncGroupResponse> sync_group(MemberOverrides overrides = {});
+  // The same, but the assignor takes dynamic members in this order of their client ids, instead of
+  // the order of their member ids. A search uses it to try the assignments that other ids would
+  // get.
+  Task<protocol::SyncGroupResponse> sync_group(MemberOverrides overrides,
+                                               std::vector<std::string> client_order);
   // Looks the topics up. True if their partitions or the subscription have changed since the
   // assignment was made: the member then has to join again, which starts a rebalance.
   Task<bool> has_stale_assignment();
@@ -117,7 +122,8 @@ class GroupMember {
   protocol::JoinGroupRequest join_request(const MemberOverrides& overrides) const;
   bool holds_missing_partition() const;
   Task<std::map<std::string, int>> count_partitions(std::set<std::string> topics);
-  Task<std::vector<protocol::SyncGroupRequest::SyncGroupRequestAssignment>> assign();
+  Task<std::vector<protocol::SyncGroupRequest::SyncGroupRequestAssignment>> assign(
+      const std::vector<std::string>& client_order);
 
   ClusterClient* cluster_;
   GroupMemberOptions options_;

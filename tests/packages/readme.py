@@ -60,6 +60,7 @@ def the_example_without_its_fence_recovers_the_stale_value(bootstrap: str) -> No
     Path("unfenced.yaml").write_text(text)
     for cluster in ([], ["--bootstrap", bootstrap, "--clean"]):
         assert "recovers {sum: stale}" in run("build/fencepost", "run", "unfenced.yaml", *cluster, code=1)
+    assert "{sum: stale}" in run("build/fencepost", "explore", "unfenced.yaml", code=1)
 
 
 def probe_says_that_a_new_cluster_has_no_groups(bootstrap: str) -> None:

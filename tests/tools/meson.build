@@ -61,6 +61,11 @@ test('guest', executable('guest_test', 'guest/guest_run.cc', 'guest/scenarios_te
 
 test('designs', find_program('scenario/designs.py'), args: [fencepost], timeout: 400)
 
+foreach name : ['catalogue', 'generated_workers', 'workers']
+  test(name, find_program('scenario' / name + '.py'), args: [fencepost], timeout: 900, priority: 1,
+    env: {'PYTHONDONTWRITEBYTECODE': '1'})
+endforeach
+
 test('field walk', executable('field_walk_test', 'field_walk_test.cc', 'degraded_test.cc', override_options: unoptimised,
   cpp_args: ['-DFENCEPOST_SOURCE_ROOT="' + meson.project_source_root() + '"'],
   link_with: test_main, dependencies: [command_parts, page, golden, catch2]), timeout: 240,

@@ -2,6 +2,7 @@
 #include "tools/commands/explore.h"
 
 #include <fmt/format.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <chrono>
@@ -13,6 +14,7 @@
 #include "minibroker/defects.h"
 #include "minibroker/server/control/state_json.h"
 #include "protocol/base/terminal_text.h"
+#include "protocol/base/text.h"
 #include "tools/cli/complain.h"
 #include "tools/cli/exit_code.h"
 #include "tools/cli/output_file.h"
@@ -21,6 +23,7 @@
 #include "tools/scenario/explore/explore_table.h"
 #include "tools/scenario/explore/explorer.h"
 #include "tools/scenario/explore/progress.h"
+#include "tools/scenario/labs/lookup.h"
 #include "tools/scenario/labs/scenario_files.h"
 #include "tools/scenario/language/settings.h"
 
@@ -39,6 +42,8 @@ struct ExploreCommand {
   std::uint64_t random = 0;
   std::uint64_t seed = 1;
   int jobs = 1;
+  long memory_mib_max = 4096;
+  std::vector<std::string> variants;
   bool is_json = false;
   bool lists_defects = false;
   bool is_table = false;
@@ -53,7 +58,13 @@ void interrupt(int) {
   is_interrupted = 1;
 }
 
-// One line on the terminal, written anew twice a second.
+long peak_memory_mib() {
+  rusage usage{};
+  getrusage(RUSAGE_SELF, &usage);
+  return usage.ru_maxrss / 1024;
+}
+
+// One line on the terminal, written anew twice a second. A log gets a line every 30 seconds.
 class ProgressLine {
  public:
   ProgressLine() : is_shown_(isatty(STDERR_FILENO) != 0) {}
@@ -61,13 +72,15 @@ class ProgressLine {
   void show(const std::string& variant, int round, int rounds, const SearchProgress& progress) {
     const auto now = std::chrono::steady_clock::now();
     if (round != round_ || variant != variant_) began_ = now;
+    if (!is_shown_) shown_ = std::max(shown_, began_);
     round_ = round;
     variant_ = variant;
-    const bool is_due = now - shown_ >= std::chrono::milliseconds(500);
-    if (!is_shown_ || !is_due || !progress.is_worth_showing) return;
+    const bool is_due = now - shown_ >= std::chrono::milliseconds(is_shown_ ? 500 : 30'000);
+    if (!is_due || !progress.is_worth_showing) return;
     shown_ = now;
     const std::string text =
         scenario::progress_text(variant, round, rounds, progress, Seconds(now - began_).count());
+    if (!is_shown_) return complain("progress: {}\n", escape_controls(text));
     // A line that wraps could not be overwritten.
     const std::string fitted = wrapped("  " + text, output_terminal().width);
     complain("\r\033[K{}", fitted.substr(0, fitted.find('\n')));
@@ -75,6 +88,7 @@ class ProgressLine {
 
   // Another process may have written it.
   void clear() {
+    round_ = -1;
     if (is_shown_) complain("\r\033[K");
   }
 
@@ -91,6 +105,13 @@ std::string counted(std::uint64_t number, const std::string& what) {
          (number == 1 ? "" : "s");
 }
 
+// Of the last bound that was covered. Workers loop, so they have no number of schedules.
+std::string counts_text(const ExploreResult& result, bool is_random) {
+  if (!is_random && result.rounds_finished == 0) return "";
+  return (result.has_workers && !is_random ? "" : counted(result.schedules, "schedule") + ", ") +
+         counted(result.states, "distinct state") + ", ";
+}
+
 std::string held_text(const ExploreResult& result, bool is_random) {
   if (!is_random && result.rounds_finished == 0)
     return "the search stopped before it covered any bound";
@@ -100,7 +121,8 @@ std::string held_text(const ExploreResult& result, bool is_random) {
                                           : "with up to " + counted(faults, "fault");
   const bool is_expected = result.unmet.empty() && result.never_as_expected.empty();
   const int unchecked = result.unchecked_properties();
-  if (is_expected && unchecked == 0) return "all properties hold " + scope;
+  if (is_expected && unchecked == 0)
+    return (result.has_judged ? "all properties hold " : "nothing was judged ") + scope;
   return "no property breaks " + (is_random ? "in any sample" : scope) + ", but " +
          (is_expected ? scenario::counted_text({unchecked, "is", "are"}) + " not checked"
                       : "expectations fail");
@@ -130,7 +152,10 @@ nlohmann::ordered_json json_of(const std::string& file, const ExploreResult& res
     object["replayed"] = result.is_replayed;
     object["scenario"] = result.file_text;
   } else {
-    object["schedules"] = result.schedules;
+    if (result.is_stopped) object["states_when_stopped"] = result.stopped_states;
+    if (!result.unreached.empty()) object["unreached"] = result.unreached;
+    if (result.has_workers) object["waits_for_timeout"] = result.has_waited;
+    if (!result.has_workers || is_random) object["schedules"] = result.schedules;
     object["states"] = result.states;
     for (const scenario::UnmetExpectation& it : result.unmet)
       object["unmet"].push_back({{"step", it.step}, {"schedules", it.schedules}});
@@ -157,7 +182,7 @@ class Explore {
     options_.go_on = [this](const std::string& variant, int round, int rounds,
                             const SearchProgress& progress) {
       progress_.show(variant, round, rounds, progress);
-      return is_interrupted == 0;
+      return is_interrupted == 0 && peak_memory_mib() <= command_.memory_mib_max;
     };
   }
 
@@ -174,10 +199,16 @@ class Explore {
       print_wrapped(fmt::format("{}: {}\n", it.file, escape_controls(it.title)));
     for (const scenario::Variant& variant : it.variants) {
       if (is_interrupted != 0) return;
+      if (!command_.variants.empty() && std::ranges::count(command_.variants, variant.name) == 0)
+        continue;
       const auto began = std::chrono::steady_clock::now();
       const ExploreResult result = scenario::explore_variant(it, variant, options_);
       const double seconds = Seconds(std::chrono::steady_clock::now() - began).count();
       progress_.clear();
+      if (result.is_stopped && is_interrupted == 0) {
+        complain("the search needs more than --max-memory {} MiB\n", command_.memory_mib_max);
+        is_interrupted = 1;
+      }
       ok_ = ok_ && result.ok() && (!command_.is_strict || result.unchecked_properties() == 0);
       if (command_.is_json) {
         const auto json = json_of(it.file, result, command_.random != 0);
@@ -195,9 +226,13 @@ class Explore {
     if (!result.failure.empty())
       return print_wrapped(fmt::format("  {}FAILED: {}\n", name, result.failure));
     if (result.violation) return print_counterexample(name, result);
-    print_wrapped(fmt::format("  {}{}, {}, {}\n", name, counted(result.schedules, "schedule"),
-                              counted(result.states, "distinct state"),
+    print_wrapped(fmt::format("  {}{}{}\n", name, counts_text(result, command_.random != 0),
                               held_text(result, command_.random != 0)));
+    if (result.is_stopped && command_.random == 0)
+      print_wrapped(
+          fmt::format("    stopped after {} of the search with up to {}\n",
+                      counted(result.stopped_states, "state"),
+                      counted(static_cast<std::uint64_t>(result.rounds_finished), "fault")));
     for (const std::string& line : result.coverage_lines())
       print_wrapped(fmt::format("    {}\n", escape_controls(line)));
     for (const scenario::UnmetExpectation& it : result.unmet)
@@ -221,7 +256,8 @@ class Explore {
     int number = 0;
     for (const std::string& line : result.lines)
       print_wrapped(fmt::format("    {:2}  {}\n", ++number, escape_controls(line)));
-    print_wrapped(fmt::format("    {}\n", escape_controls(result.violation->why)));
+    for (const std::string& line : split_at(result.violation->why, '\n'))
+      print_wrapped(fmt::format("    {}\n", escape_controls(line)));
     if (!result.is_replayed)
       print_wrapped(
           "    FAILED: replaying this schedule does not reproduce the violation; this is a bug in "
@@ -263,12 +299,14 @@ Result<void> check_out_names(const std::string& out, const scenario::Scenario& f
 
 int explore(const ExploreCommand& command) {
   if (command.files.empty()) return refuse("fencepost explore: name at least one scenario file");
-  if (!command.out.empty() && command.files.size() > 1)
+  const Result<std::vector<std::string>> files = with_folders_expanded(command.files);
+  if (!files) return refuse("fencepost explore: " + files.error().text);
+  if (!command.out.empty() && files->size() > 1)
     return refuse("fencepost explore: --out takes one scenario file");
   if (!command.as_version.empty())
     if (const auto era = scenario::era_named(command.as_version); !era)
       return refuse("fencepost explore: " + era.error().text);
-  auto scenarios = read_scenarios(command.files, [&command](const scenario::Scenario& it) {
+  auto scenarios = read_scenarios(*files, [&command](const scenario::Scenario& it) {
     return command.is_table ? scenario::table_refusals(it) : scenario::explore_refusals(it);
   });
   if (!scenarios) return exit_wrong_input;
@@ -278,6 +316,11 @@ int explore(const ExploreCommand& command) {
       complain("{}: variant {} is skipped: it runs a real Processor\n", it.file, variant.name);
       return true;
     });
+  for (const std::string& name : command.variants)
+    if (std::ranges::none_of(*scenarios, [&name](const scenario::Scenario& it) {
+          return std::ranges::count(it.variants, name, &scenario::Variant::name) != 0;
+        }))
+      return refuse("fencepost explore: no variant is called '" + escape_controls(name) + "'");
   if (command.is_table) {
     std::optional<std::string> as_version;
     if (!command.as_version.empty()) as_version = command.as_version;
@@ -297,7 +340,7 @@ void add_explore(CLI::App& app, int& exit_code) {
       "explore", "Try every order of a scenario, with the faults that it allows");
   explore_app->add_option(
       "files", command->files,
-      "Scenario files (YAML), names from `fencepost labs`, or - for standard input");
+      "Scenario files (YAML), folders, names from `fencepost labs`, or - for standard input");
   CLI::Option* out = explore_app->add_option(
       "--out", command->out, "Write the counterexample of one scenario file to this file");
   CLI::Option* random = explore_app->add_option(
@@ -315,6 +358,14 @@ void add_explore(CLI::App& app, int& exit_code) {
       ->excludes(random);
   explore_app->add_flag("--strict", command->is_strict, "Fail if a property is not checked")
       ->excludes("--table");
+  explore_app
+      ->add_option("--variant", command->variants, "Explore only this variant; may be repeated")
+      ->allow_extra_args(false)
+      ->excludes("--table");
+  explore_app
+      ->add_option("--max-memory", command->memory_mib_max,
+                   "Stop when a process of the search needs more MiB than this")
+      ->check(CLI::PositiveNumber);
   explore_app->add_flag("--unreduced", command->is_unreduced,
                         "Also run the orders that are known to be equivalent (slower)");
   explore_app->add_flag("--json", command->is_json,

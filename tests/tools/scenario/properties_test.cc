@@ -31,6 +31,22 @@ constexpr const char* lost_machine =
     "  - crash: {broker: 1, unsynced: lost}\n  - restart: 1\n  - clock.advance: 10s\n";
 constexpr const char* one_record = "  - P.produce: {to: a-0, key: k, value: v}\n";
 
+std::map<std::string, Example> with_state_pairs(std::map<std::string, Example> all) {
+  const std::string plain = one_record;
+  const std::string folded = plain + "  - W.consume: {from: a-0, group: g}\n  - W.fold:\n";
+  const std::string flush = "  - W.snapshot: state-0\n";
+  const std::string recover = "  - W.recover: state-0\n";
+  const std::string other = "  - O.produce: {to: state-0, key: k, value: v}\n";
+  const std::string worker = "workers: {W: {assign: {group: g, topics: a}, loop: [consume: a-0";
+  all["snapshots_fold_their_input"] = {{"", folded + "  - W.fold:\n" + flush},
+                                       {"", folded + flush}};
+  all["every_input_is_folded"] = {{"", folded + flush + plain}, {"", folded + flush}};
+  all["snapshots_build_on_recovery"] = {{"", recover + other + folded + flush},
+                                        {"", other + recover + folded + flush}};
+  all["workers_make_progress"] = {{worker + ", rewind]}}\n", plain}, {worker + "]}}\n", plain}};
+  return all;
+}
+
 const std::map<std::string, Example>& pairs() {
   const std::string open = open_transaction;
   const std::string whole = open + commit;
@@ -85,7 +101,8 @@ const std::map<std::string, Example>& pairs() {
        {{"", snapshot("sum@100") + member + "  - P.offset_commit: {offsets: {in-0: 150}}\n"},
         {"", snapshot("sum@100") + member + "  - P.offset_commit: {offsets: {in-0: 100}}\n"}}},
   };
-  return all;
+  static const std::map<std::string, Example> with_state = with_state_pairs(all);
+  return with_state;
 }
 
 Ran run_with(const std::string& property, const Text& text) {

@@ -51,8 +51,8 @@ Json explore_response(const scenario::Scenario& world, const Request& request,
                       const Progress& progress) {
   Json response = errors_json({});
   for (const scenario::Variant& variant : world.variants) {
-    const scenario::ExploreResult result =
-        grade::explore_within(world, variant, request.states_max, observer_of(progress));
+    const scenario::ExploreResult result = grade::explore_within(
+        world, variant, request.states_max, observer_of(progress), !request.exercise);
     response["variants"].push_back(search_json(result));
     if (!result.ok() || result.is_stopped) response["ok"] = false;
     if (result.is_stopped) break;
@@ -82,7 +82,7 @@ Json scenario_response(const std::string& text, const Request& request, const Pr
   if (request.op == "run") return run_response(world, request);
   const bool is_step = request.op == "step";
   const auto refusals =
-      is_step ? scenario::step_refusals(world) : scenario::explore_refusals(world);
+      is_step ? scenario::script_refusals(world) : scenario::explore_refusals(world);
   if (!refusals.empty()) return errors_json(refusals);
   std::erase_if(world.variants, [&world](const auto& it) { return runs_processor(world, it); });
   if (request.as_version) world.as_version = request.as_version;

@@ -134,6 +134,8 @@ Json search_json(const scenario::ExploreResult& result) {
           {"stopped", result.is_stopped},
           {"states", result.states},
           {"schedules", result.schedules},
+          {"has_workers", result.has_workers},
+          {"judged", result.has_judged},
           {"never_as_expected", result.never_as_expected},
           {"unchecked", result.unchecked_properties()},
           {"coverage", result.coverage_lines()},

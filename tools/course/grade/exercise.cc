@@ -36,6 +36,7 @@ Error error_in(const std::string& file, std::vector<Mistake> mistakes) {
 std::vector<Mistake> unsuitable(const Scenario& world, Kind kind) {
   if (kind == Kind::predict) return {};
   std::vector<Mistake> mistakes = scenario::explore_refusals(world);
+  if (mistakes.empty()) mistakes = scenario::script_refusals(world);
   for (const scenario::Variant& variant : world.variants)
     if (scenario::runs_processor(world, variant))
       mistakes.push_back({variant.place, "only a predict exercise can run a Processor"});

@@ -99,6 +99,11 @@ Move Playthrough::move_of(const Choice& choice) {
       return clock_move(choice, limits_.clock.at(static_cast<std::size_t>(choice.index)));
     case ChoiceKind::barrier:
       return barrier_move(choice);
+    case ChoiceKind::rebalance:
+      return actor_move(choice, "rebalance", "others move while it waits");
+    case ChoiceKind::stall:
+    case ChoiceKind::stop:
+      break;
   }
   return {};
 }

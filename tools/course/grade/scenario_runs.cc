@@ -36,8 +36,9 @@ Finding first_failure(const RecordedRun& run) {
 
 scenario::ExploreResult explore_within(const scenario::Scenario& world,
                                        const scenario::Variant& variant, std::uint64_t states_max,
-                                       const SearchObserver& observer) {
+                                       const SearchObserver& observer, bool may_scripts_run_out) {
   scenario::ExploreOptions options;
+  options.may_scripts_run_out = may_scripts_run_out;
   options.go_on = [&](const std::string& name, int round, int rounds,
                       const scenario::SearchProgress& progress) {
     return progress.states <= states_max && (!observer || observer(name, round, rounds, progress));

@@ -24,7 +24,8 @@ using SearchObserver = decltype(scenario::ExploreOptions::go_on);
 // Stops when one round of the search has seen more than `states_max` states.
 scenario::ExploreResult explore_within(const scenario::Scenario& world,
                                        const scenario::Variant& variant, std::uint64_t states_max,
-                                       const SearchObserver& observer);
+                                       const SearchObserver& observer,
+                                       bool may_scripts_run_out = false);
 
 std::optional<Counterexample> counterexample_of(const scenario::ExploreResult& result);
 

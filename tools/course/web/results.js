@@ -35,15 +35,17 @@ function searchNotice(search) {
   let title = search.ok
     ? "No counterexample within the fault budget."
     : "The result is not what the file expects.";
+  if (!search.judged) title = "No counterexample, but nothing was judged.";
   if (unmet.length) title = "The properties hold, but an expectation fails in some schedules.";
   if (unchecked) title = "No counterexample, but a property was not checked.";
   if (search.stopped) title = "The search reached its limit, so it proves nothing.";
   if (counterexample) title = `Counterexample: ${counterexample.property} fails.`;
-  const size = `${states.toLocaleString("en")} states, ${schedules.toLocaleString("en")} schedules`;
+  let size = `${states.toLocaleString("en")} states`;
+  if (!search.has_workers) size += `, ${schedules.toLocaleString("en")} schedules`;
   return notice(
-    search.ok && !counterexample && !unmet.length && !unchecked ? "good" : "bad",
+    search.ok && search.judged && !counterexample && !unmet.length && !unchecked ? "good" : "bad",
     variant ? `Variant ${variant}. ${title}` : title,
-    element("p", {}, counterexample?.why ?? size),
+    (counterexample?.why ?? size).split("\n").map((line) => element("p", {}, line)),
     list("ul", [...search.never_as_expected, ...unmet, ...coverage]),
   );
 }

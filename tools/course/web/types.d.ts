@@ -65,6 +65,8 @@ export interface Search {
   stopped: boolean;
   states: number;
   schedules: number;
+  has_workers: boolean;
+  judged: boolean;
   never_as_expected: string[];
   unchecked?: number;
   coverage?: string[];

@@ -9,13 +9,6 @@ namespace fencepost::scenario {
 
 namespace {
 
-std::vector<KeyValue> literal_records(const Step& step) {
-  std::vector<KeyValue> records = step.arguments.records("records");
-  if (records.empty())
-    records.push_back({step.arguments.text("key"), step.arguments.text("value")});
-  return records;
-}
-
 // Whether the step writes snapshots, and the log has the same or newer ones for all their keys.
 bool is_superseded_write(const Step& step, const minibroker::Cluster& cluster) {
   const TopicPartition to = step.arguments.partitions("to").front();
@@ -94,7 +87,8 @@ bool Execution::is_finished_work(std::size_t actor, const WorkUnit& unit) const 
   }
   if (unit.first_effect == unit.begin) return is_committed.value_or(false);
   const Successor& successor = *actors_[actor].successor;
-  const auto& [inputs, consumed] = *stage_.actors().at(program.name)->consumed;
+  const std::vector<KeyValue>& inputs = stage_.actors().at(program.name)->consumed->records;
+  const OffsetMap& consumed = stage_.actors().at(program.name)->consumed->next_offsets;
   if (!outputs.empty() && outputs == inputs) return false;
   if (unit.begin < successor.reached && successor.consumed)
     for (const auto& [partition, offset] : consumed)

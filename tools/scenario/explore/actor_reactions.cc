@@ -35,6 +35,7 @@ void Execution::take_answer(std::size_t actor, const Answer& answer, Taken& take
   const std::vector<ProgramStep>& steps = program_.actors()[actor].steps;
   const std::size_t current = actors_[actor].next;
   const Step& written = *steps[current].step;
+  has_disturbed_script_ |= answer.outcome != "NONE";
   go_on(actor, *taken.step, answer.outcome);
   if (steps_behind(actor) == current) return;  // it retries
   if (first_unchecked(actor, current) == current) check_answer(written, answer, taken);

@@ -37,6 +37,9 @@ bool is_fault(ChoiceKind kind) {
     case ChoiceKind::crash:
     case ChoiceKind::crash_now:
     case ChoiceKind::clock:
+    case ChoiceKind::stall:
+    case ChoiceKind::stop:
+    case ChoiceKind::rebalance:
       return true;
   }
   return false;

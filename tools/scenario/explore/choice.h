@@ -25,12 +25,15 @@ enum class ChoiceKind {
   clock,         // time passes
   crash_now,     // a broker crashes between two steps
   crash,         // the next step of an actor; a broker crashes in the middle of it
+  stall,         // a worker is silent until its group evicts it
+  stop,          // a worker shuts down cleanly
+  rebalance,     // an actor begins to join, and the others move while it waits
 };
-constexpr std::size_t choice_kinds = static_cast<std::size_t>(ChoiceKind::crash) + 1;
+constexpr std::size_t choice_kinds = static_cast<std::size_t>(ChoiceKind::rebalance) + 1;
 
 struct Choice {
   ChoiceKind kind = ChoiceKind::step;
-  int index = 0;  // of the actor, broker, held request or amount of time
+  int index = 0;  // of the actor, turn, broker, held request or amount of time
   // Of a crash: where, how many such moments of the step pass before, and what it leaves.
   std::string point = {};
   std::string subject = {};
@@ -40,6 +43,9 @@ struct Choice {
 
   auto operator<=>(const Choice&) const = default;
 };
+
+// From this index on, a choice stands for the turn of a worker, and not for an actor.
+constexpr int first_turn_index = 1 << 20;
 
 using Schedule = std::vector<Choice>;
 

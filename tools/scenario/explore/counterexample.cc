@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "protocol/base/terminal_text.h"
 #include "protocol/error_code.h"
+#include "tools/scenario/language/values.h"
 #include "tools/scenario/properties/snapshot_stores.h"
 
 namespace fencepost::scenario {
@@ -113,6 +115,35 @@ bool needs_ending(const Execution& execution) {
          (!looks_at_relays(property) && !looks_at_snapshots(property));
 }
 
+// The steps of other variants are left out, because the file has only this one.
+Node without_other_variants(Node node, const std::string& variant) {
+  const auto is_foreign = [&variant](const Node& step) {
+    const Node* only = step.find("only");
+    return only != nullptr && std::ranges::count(as_list(*only), variant, &Node::text) == 0;
+  };
+  if (is_foreign(node)) return list_node({});
+  std::erase_if(node.items, is_foreign);
+  std::erase_if(node.entries, [](const Node::Entry& it) { return it.key == "only"; });
+  for (Node& item : node.items) item = without_other_variants(item, variant);
+  return node;
+}
+
+std::string workers_text(const Program& program, const std::string& property) {
+  std::string text = "workers:\n";
+  for (const Worker& worker : program.variant().workers) {
+    text += "  " + scalar(worker.name) + ":\n";
+    for (const Node::Entry& it : worker.written.entries) {
+      const Node value = without_other_variants(it.value, program.variant().name);
+      text += "    " + it.key + (value.items.empty() ? ": " + flow(value) : ":") + "\n";
+      for (const Node& step : value.items) text += "      - " + flow(step) + "\n";
+    }
+  }
+  std::vector<std::string> others;
+  for (const std::string& it : program.scenario().worker_properties)
+    if (it != property) others.push_back(it);
+  return text + "except: " + flow(list_node(others)) + "\n";
+}
+
 std::string header(const Program& program, const Execution& execution,
                    const std::optional<std::string>& as_version) {
   const Scenario& scenario = program.scenario();
@@ -129,10 +160,15 @@ std::string header(const Program& program, const Execution& execution,
   if (!scenario.topics.empty()) text += "topics:\n";
   for (const minibroker::TopicSettings& topic : scenario.topics) text += topic_text(topic);
   if (!program.variant().name.empty()) text += variant_text(program.variant());
+  if (!scenario.tables.empty())
+    text += "tables: " + flow(list_node({scenario.tables.begin(), scenario.tables.end()})) + "\n";
+  if (program.has_workers()) text += workers_text(program, violation.property);
   if (violation.property == requirement_name) return text + "steps:\n";
   if (looks_at_relays(violation.property)) text += relays_text(scenario.relays);
   if (looks_at_snapshots(violation.property)) text += snapshots_text(program);
-  text += (execution.is_finished() ? "finally: [" : "always: [") + violation.property + "]\n";
+  const bool is_final = program.has_workers() ? !execution.property(violation.property).is_always()
+                                              : execution.is_finished();
+  text += (is_final ? "finally: [" : "always: [") + violation.property + "]\n";
   return text + "expect: {broken: " + violation.property + "}\nsteps:\n";
 }
 
@@ -151,12 +187,14 @@ std::string expectation(const Answer& answer) {
 
 std::string step_text(const Program& program, const Taken& taken) {
   const Step& step = *taken.step;
+  if (step.as && taken.answer) return "  - await: " + *step.as + "\n" + expectation(*taken.answer);
   const std::string verb =
       (step.actor.empty() ? "" : step.actor + ".") + std::string(step.verb->name);
   std::string text = "  - " + verb + ":";
   if (!step.written.is_null()) text += " " + flow(step.written);
   text += "\n";
   if (step.hold) return text + "    hold: " + *step.hold + "\n    retry: false\n";
+  if (step.as) text += "    as: " + *step.as + "\n";
   if (step.lose_reply) text += "    lose_reply: true\n";
   if (step.retry) text += *step.retry ? "    retry: true\n" : "    retry: false\n";
   const bool is_actors = !step.actor.empty() && taken.answer.has_value();
@@ -193,9 +231,26 @@ bool has_held_nothing(const Execution& execution, const std::string& hold) {
   });
 }
 
+std::string worker_turn_text(const Execution& execution, const Taken& taken) {
+  const ChoiceKind kind = taken.choice.kind;
+  std::string text;
+  if (kind == ChoiceKind::hold_markers && !taken.hold.empty())
+    text = "  - hold: {api: WriteTxnMarkers, as: " + taken.hold + "}\n";
+  if (kind == ChoiceKind::crash && taken.is_crashed) text = crash_text(taken.choice);
+  text += "  - " + execution.turn_step_text(taken.choice);
+  if (!taken.lines.empty()) text += "  # " + escape_controls(taken.lines.front());
+  if (kind == ChoiceKind::hold) text += "\n    hold: " + taken.hold;
+  return text + (kind == ChoiceKind::lose_reply ? "\n    lose_reply: true\n" : "\n");
+}
+
 std::string taken_text(const Program& program, const Execution& execution, const Taken& taken) {
   const Choice& choice = taken.choice;
+  if (choice.index >= first_turn_index) return worker_turn_text(execution, taken);
   switch (choice.kind) {
+    case ChoiceKind::stall:
+    case ChoiceKind::stop:
+      break;
+    case ChoiceKind::rebalance:
     case ChoiceKind::step:
     case ChoiceKind::barrier:
     case ChoiceKind::hold:
@@ -237,6 +292,7 @@ std::string counterexample_text(const Program& program, const Execution& executi
   for (const int broker_id : execution.restarted_at_end()) text += restart_text(program, broker_id);
   const auto changes_links = [](const Step* it) { return it->verb->effect == Effect::links; };
   if (std::ranges::any_of(program.barriers(), changes_links)) text += "  - heal:\n";
+  if (program.has_workers()) return text + "  - note: The faults have ended.\n";
   return text + "  - clock.advance: " + duration_text(time_to_decide(program.scenario())) + "\n";
 }
 
@@ -245,11 +301,18 @@ std::vector<std::string> schedule_lines(const Program& program, const Execution&
   for (const Taken& taken : execution.history()) {
     const Choice& choice = taken.choice;
     std::string line;
+    if (choice.index >= first_turn_index) {
+      lines.insert(lines.end(), taken.lines.begin(), taken.lines.end());
+      if (choice.kind != ChoiceKind::crash && choice.kind != ChoiceKind::hold_markers) continue;
+      line = "in that turn:";
+    }
     if (taken.step != nullptr) {
       line = (taken.step->actor.empty() ? "" : taken.step->actor + ".") +
              std::string(taken.step->verb->name) + "  " + flow(taken.step->written);
       if (taken.step->written.is_null()) line.resize(line.size() - 6);
     }
+    if (taken.step != nullptr && taken.step->as)
+      line += taken.answer ? "  ends" : "  waits for the other members";
     if (choice.kind == ChoiceKind::release) line = "the message held as " + taken.hold + " arrives";
     if (choice.kind == ChoiceKind::restart)
       line = "broker " + std::to_string(choice.index) + " restarts";
@@ -269,6 +332,8 @@ std::vector<std::string> schedule_lines(const Program& program, const Execution&
     if (choice.kind == ChoiceKind::actor_crash && taken.is_crashed)
       lines.push_back(taken.step->actor + " crashes, and a successor takes its place");
   }
+  lines.insert(lines.end(), execution.final_lines().begin(), execution.final_lines().end());
+  if (program.has_workers()) return lines;
   if (execution.violation() ? needs_ending(execution) : execution.is_finished())
     lines.push_back("brokers restart, links heal, and " +
                     duration_text(time_to_decide(program.scenario())) + " pass");

@@ -23,15 +23,18 @@ void SearchCoverage::note_unreadable(const std::string& property, const std::str
 
 void SearchCoverage::add(const SearchCoverage& other) {
   faults.insert(other.faults.begin(), other.faults.end());
+  reached.insert(other.reached.begin(), other.reached.end());
+  has_waited |= other.has_waited;
   judged.insert(other.judged.begin(), other.judged.end());
   bypassed.insert(other.bypassed.begin(), other.bypassed.end());
   for (const auto& [property, reason] : other.unreadable) note_unreadable(property, reason);
 }
 
 std::vector<ExploredFault> explored_faults(const ExploreBounds& bounds,
-                                           const SearchCoverage& coverage) {
+                                           const SearchCoverage& coverage, bool has_workers,
+                                           bool has_several_members) {
   const auto has = [&coverage](ChoiceKind kind) { return coverage.faults.contains(kind); };
-  return {
+  std::vector<ExploredFault> faults{
       {"actor_crashes", "actor crashes", bounds.actor_crashes > 0, has(ChoiceKind::actor_crash)},
       {"crashes", "broker crashes", bounds.crashes > 0,
        has(ChoiceKind::crash) || has(ChoiceKind::crash_now)},
@@ -40,6 +43,15 @@ std::vector<ExploredFault> explored_faults(const ExploreBounds& bounds,
       {"held_markers", "delayed markers", bounds.held_markers > 0, has(ChoiceKind::hold_markers)},
       {"clock", "pauses", !bounds.clock.empty(), has(ChoiceKind::clock)},
   };
+  if (has_workers || bounds.stalls + bounds.stops > 0) {
+    faults.push_back({"stalls", "stalls of workers", bounds.stalls > 0, has(ChoiceKind::stall)});
+    faults.push_back(
+        {"stops", "clean restarts of workers", bounds.stops > 0, has(ChoiceKind::stop)});
+  }
+  if (has_several_members)
+    faults.push_back({"rebalances", "rebalances with live members", bounds.rebalances > 0,
+                      has(ChoiceKind::rebalance)});
+  return faults;
 }
 
 std::vector<std::string> explored_fault_lines(const std::vector<ExploredFault>& faults) {

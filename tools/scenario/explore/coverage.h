@@ -18,6 +18,8 @@ struct SearchCoverage {
   std::set<std::string> judged;
   std::set<std::string> bypassed;
   std::map<std::string, std::string> unreadable;
+  std::set<Place> reached;  // the steps that ran
+  bool has_waited = false;  // a worker could go on only after a timeout
 
   // `is_end`: the schedule is over.
   void note(const std::string& property, const PropertyMonitor& monitor, bool is_end);
@@ -32,9 +34,10 @@ struct ExploredFault {
   bool was_tried = false;
 };
 
-// Every kind of fault that explore knows.
+// Every kind of fault that explore knows for a file like this.
 std::vector<ExploredFault> explored_faults(const ExploreBounds& bounds,
-                                           const SearchCoverage& coverage);
+                                           const SearchCoverage& coverage, bool has_workers,
+                                           bool has_several_members);
 // "tried: ..." and "not tried: ..."
 std::vector<std::string> explored_fault_lines(const std::vector<ExploredFault>& faults);
 

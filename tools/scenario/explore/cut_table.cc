@@ -199,7 +199,7 @@ CutTable cut_table(const Scenario& scenario, const Variant& variant,
 }
 
 std::vector<Mistake> table_refusals(const Scenario& scenario) {
-  std::vector<Mistake> mistakes = step_refusals(scenario);
+  std::vector<Mistake> mistakes = script_refusals(scenario);
   for (const Variant& variant : scenario.variants) {
     const Step* last = nullptr;
     for (const Step& step : scenario.steps)

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "tools/scenario/explore/observed_partitions.h"
+#include "tools/scenario/properties/log_cursor.h"
 #include "tools/scenario/verbs/cluster_steps.h"
 #include "tools/scenario/view/direct_view.h"
 
@@ -30,13 +31,16 @@ FaultLimits FaultLimits::of(const ExploreBounds& bounds) {
       bounds.clock,    0,           bounds.crashes_at_cut_points, bounds.crashes_between_steps,
       bounds.unsynced, bounds.steps};
   limits.actor_crashes = bounds.actor_crashes;
-  limits.all = limits.sum_of_kinds();
+  limits.stalls = bounds.stalls;
+  limits.stops = bounds.stops;
+  limits.rebalances = bounds.rebalances;
+  limits.all = std::min(limits.sum_of_kinds(), bounds.faults.value_or(limits.sum_of_kinds()));
   return limits;
 }
 
 int FaultLimits::sum_of_kinds() const {
-  return crashes + actor_crashes + held + held_markers + lost_replies +
-         static_cast<int>(clock.size());
+  return crashes + actor_crashes + held + held_markers + lost_replies + stalls + stops +
+         rebalances + static_cast<int>(clock.size());
 }
 
 Duration Execution::time_to_return(const Scenario& scenario, const Variant& variant) {
@@ -51,7 +55,8 @@ Execution::Execution(Program& program, const FaultLimits& limits,
       stage_(program.scenario(), program.variant(), make_simulated_world(cluster, start), ""),
       cluster_(*stage_.world().cluster()),
       start_(start),
-      actors_(program.actors().size()) {
+      actors_(program.actors().size()),
+      workers_(program.scenario(), program.variant()) {
   stage_.write_nothing_down();
   for (const auto* list : {&program.scenario().always, &program.scenario().finally})
     for (const NamedProperty& it : *list)
@@ -59,10 +64,12 @@ Execution::Execution(Program& program, const FaultLimits& limits,
   for (ActorState& actor : actors_) actor.last_step = start_;
   if (limits.crashes > 0 && limits.crashes_at_cut_points) cluster_.note_moments();
   stage_.world().settle();
+  note_state();
 }
 
 Execution::Execution(const Execution& other)
-    : program_(other.program_),
+    : WorkerHost(other),
+      program_(other.program_),
       limits_(other.limits_),
       stage_(other.stage_),
       stepper_(other.stepper_, stage_),
@@ -86,102 +93,20 @@ Execution::Execution(const Execution& other)
       violation_(other.violation_),
       restarted_at_end_(other.restarted_at_end_),
       is_finished_(other.is_finished_),
-      was_settled_at_end_(other.was_settled_at_end_) {
+      was_settled_at_end_(other.was_settled_at_end_),
+      view_(other.view_),
+      is_observed_(other.is_observed_),
+      workers_(other.workers_),
+      keys_(other.keys_),
+      is_cut_off_(other.is_cut_off_),
+      keeps_details_(other.keeps_details_),
+      has_disturbed_script_(other.has_disturbed_script_),
+      consumed_(other.consumed_) {
   CHECK(other.can_be_copied());
 }
 
 bool Execution::can_be_copied() const {
-  return stage_.is_idle();
-}
-
-// ---- what can happen
-
-const ProgramStep* Execution::next_step(std::size_t actor) const {
-  const ActorState& state = actors_[actor];
-  const std::vector<ProgramStep>& steps = program_.actors()[actor].steps;
-  if (state.mode == Mode::stopped || state.next >= steps.size()) return nullptr;
-  const ProgramStep& step = steps[state.next];
-  const int stretch = std::max(step.stretch, state.successor ? state.successor->stretch : 0);
-  return stretch == static_cast<int>(barriers_done_) ? &step : nullptr;
-}
-
-std::size_t Execution::steps_behind(std::size_t actor) const {
-  const ActorState& state = actors_[actor];
-  return state.mode == Mode::stopped ? program_.actors()[actor].steps.size() : state.next;
-}
-
-bool Execution::sends_request(const Step& step) const {
-  const auto actor = stage_.actors().find(step.actor);
-  return step.verb->kind == VerbKind::wire &&
-         (actor == stage_.actors().end() || !has_nothing_to_send(step, *actor->second));
-}
-
-bool Execution::is_left_to_twin(std::size_t actor) const {
-  const std::optional<std::size_t> twin = program_.actors()[actor].twin;
-  return twin && !actors_[actor].has_begun() && !actors_[*twin].has_begun();
-}
-
-bool Execution::is_barrier_next() const {
-  for (std::size_t actor = 0; actor < actors_.size(); ++actor)
-    if (next_step(actor) != nullptr) return false;
-  if (barriers_done_ == program_.barriers().size()) return false;
-  // The file can take down only a broker that runs.
-  const Step& step = *program_.barriers()[barriers_done_];
-  if (step.verb->effect != Effect::broker_down) return true;
-  return !crashed_brokers_.contains(static_cast<int>(step.arguments.integer("broker").value_or(0)));
-}
-
-std::vector<Choice> Execution::choices() const {
-  std::vector<Choice> list;
-  const auto add = [&list](ChoiceKind kind, std::size_t index) {
-    list.push_back({kind, static_cast<int>(index)});
-  };
-  if (limits_.steps && static_cast<int>(history_.size()) >= *limits_.steps) return list;
-  std::size_t up = 0;
-  for (const BrokerState& broker : cluster_.brokers()) {
-    up += broker.state == NodeState::up;
-    if (crashed_brokers_.contains(broker.id))
-      add(ChoiceKind::restart, static_cast<std::size_t>(broker.id));
-  }
-  if (up == 0 && !list.empty()) return list;
-  const std::size_t restarts = list.size();
-  for (std::size_t actor = 0; actor < actors_.size(); ++actor)
-    if (next_step(actor) != nullptr && !is_left_to_twin(actor)) add(ChoiceKind::step, actor);
-  if (is_barrier_next()) add(ChoiceKind::barrier, 0);
-  const bool is_over = list.size() == restarts && held_.empty();
-  for (std::size_t i = 0; i < held_.size(); ++i) add(ChoiceKind::release, i);
-  // A crash that nobody comes back from ends a schedule as well: finish() restarts the broker.
-  if (is_over || used_.all >= limits_.all) return list;
-  for (std::size_t actor = 0; actor < actors_.size(); ++actor) {
-    const ProgramStep* next = next_step(actor);
-    if (next == nullptr || is_left_to_twin(actor)) continue;
-    if (may_crash_after_step(actor)) add(ChoiceKind::actor_crash, actor);
-    if (!sends_request(*next->step)) continue;
-    const bool is_plain = !next->step->lose_reply;
-    if (used_.held < limits_.held && is_plain) add(ChoiceKind::hold, actor);
-    if (used_.held_markers < limits_.held_markers &&
-        next->step->verb->transaction == Transaction::ends)
-      add(ChoiceKind::hold_markers, actor);
-    if (used_.lost_replies < limits_.lost_replies && is_plain) add(ChoiceKind::lose_reply, actor);
-  }
-  for (std::size_t i = 0; i < limits_.clock.size(); ++i)
-    if (!clock_used_.contains(static_cast<int>(i))) add(ChoiceKind::clock, i);
-  if (limits_.crashes_between_steps && may_crash())
-    for (const BrokerState& broker : cluster_.brokers())
-      for (const Unsynced left : limits_.unsynced)
-        if (broker.state == NodeState::up)
-          list.push_back({ChoiceKind::crash_now, broker.id, "", "", broker.id, 0, left});
-  std::sort(list.begin(), list.end());
-  return list;
-}
-
-bool Execution::may_be_cut() const {
-  return limits_.crashes_at_cut_points && may_crash();
-}
-
-bool Execution::may_lose_unsynced() const {
-  return may_crash() &&
-         std::ranges::find(limits_.unsynced, Unsynced::lost) != limits_.unsynced.end();
+  return stage_.is_idle() && !stepper_.has_background_step();
 }
 
 // ---- what happens
@@ -191,24 +116,64 @@ void Execution::take(const Choice& choice) {
   Taken taken{choice};
   const auto index = static_cast<std::size_t>(choice.index);
   cluster_.take_moments();
-  used_.all += is_fault(choice.kind);
+  count_fault(taken);
+  const bool is_turn = choice.index >= first_turn_index;
+  if (is_turn && choice.kind != ChoiceKind::crash)
+    do_turn(taken);
+  else
+    take_scripted(choice, taken);
+  stage_.world().settle();
+  observe();
+  if (taken.is_by_successor || (choice.kind == ChoiceKind::actor_crash && !is_turn))
+    skip_finished_work(index);
+  if (is_effective_fault(taken, cluster_)) program_.coverage().faults.insert(choice.kind);
+  moments_ = cluster_.take_moments();
+  has_disturbed_script_ |= taken.is_crashed;
+  if (!keeps_details_) taken.answer.reset();
+  history_.push_back(std::move(taken));
+  note_state();
+}
+
+// Also names what is to be held, and sets the rule for markers.
+void Execution::count_fault(Taken& taken) {
+  const ChoiceKind kind = taken.choice.kind;
+  used_.all += is_fault(kind);
+  used_.crashes += kind == ChoiceKind::crash || kind == ChoiceKind::crash_now;
+  used_.actor_crashes += kind == ChoiceKind::actor_crash;
+  used_.held += kind == ChoiceKind::hold;
+  used_.held_markers += kind == ChoiceKind::hold_markers;
+  used_.lost_replies += kind == ChoiceKind::lose_reply;
+  used_.stalls += kind == ChoiceKind::stall;
+  used_.stops += kind == ChoiceKind::stop;
+  used_.rebalances += kind == ChoiceKind::rebalance;
+  if (kind == ChoiceKind::hold || kind == ChoiceKind::hold_markers)
+    taken.hold = (kind == ChoiceKind::hold ? "late-" : "markers-") + std::to_string(++held_count_);
+  if (kind == ChoiceKind::hold_markers) {
+    FaultRule rule;
+    rule.action = FaultAction::hold;
+    rule.name = taken.hold;
+    rule.api_key = protocol::ApiKey::write_txn_markers;
+    cluster_.faults().add(std::move(rule));
+  }
+}
+
+void Execution::take_scripted(const Choice& choice, Taken& taken) {
+  const auto index = static_cast<std::size_t>(choice.index);
   switch (choice.kind) {
     case ChoiceKind::step:
     case ChoiceKind::hold:
     case ChoiceKind::hold_markers:
     case ChoiceKind::lose_reply:
+    case ChoiceKind::rebalance:
       do_step(index, taken);
       break;
     case ChoiceKind::actor_crash:
-      ++used_.actor_crashes;
       do_step_and_crash(index, taken);
       break;
     case ChoiceKind::crash:
-      ++used_.crashes;
       do_crash(choice, taken);
       break;
     case ChoiceKind::crash_now:
-      ++used_.crashes;
       do_crash_now(choice, taken);
       break;
     case ChoiceKind::barrier:
@@ -223,18 +188,16 @@ void Execution::take(const Choice& choice) {
     case ChoiceKind::clock:
       clock_used_.insert(choice.index);
       taken.passed = limits_.clock[index];
-      stage_.world().advance(taken.passed);
+      workers_.pass_time(taken.passed, *this);
+      break;
+    case ChoiceKind::stall:
+    case ChoiceKind::stop:
       break;
   }
-  stage_.world().settle();
-  observe();
-  if (taken.is_by_successor || choice.kind == ChoiceKind::actor_crash) skip_finished_work(index);
-  if (is_effective_fault(taken, cluster_)) program_.coverage().faults.insert(choice.kind);
-  moments_ = cluster_.take_moments();
-  history_.push_back(std::move(taken));
 }
 
 const Step& Execution::actual_step(std::size_t actor, Deviation deviation) {
+  if (actors_[actor].waiting != nullptr) return *actors_[actor].waiting;
   const Step& written = *next_step(actor)->step;
   deviation.is_abort = actors_[actor].mode == Mode::aborting;
   if (actors_[actor].successor) {
@@ -249,23 +212,11 @@ const Step& Execution::actual_step(std::size_t actor, Deviation deviation) {
 void Execution::do_step(std::size_t actor, Taken& taken) {
   const ChoiceKind kind = taken.choice.kind;
   Deviation deviation;
-  if (kind == ChoiceKind::hold || kind == ChoiceKind::hold_markers) {
-    taken.hold = (kind == ChoiceKind::hold ? "late-" : "markers-") + std::to_string(++held_count_);
-    ++(kind == ChoiceKind::hold ? used_.held : used_.held_markers);
-  }
   if (kind == ChoiceKind::hold) deviation.hold = taken.hold;
-  if (kind == ChoiceKind::lose_reply) {
-    deviation.is_reply_lost = true;
-    ++used_.lost_replies;
-  }
+  deviation.is_reply_lost = kind == ChoiceKind::lose_reply;
+  if (kind == ChoiceKind::rebalance)
+    deviation.background = "join-" + std::to_string(used_.rebalances);
   const Step& step = actual_step(actor, deviation);
-  if (kind == ChoiceKind::hold_markers) {
-    FaultRule rule;
-    rule.action = FaultAction::hold;
-    rule.name = taken.hold;
-    rule.api_key = protocol::ApiKey::write_txn_markers;
-    cluster_.faults().add(std::move(rule));
-  }
   const std::uint64_t sender = kind == ChoiceKind::hold_markers ? digest_of_sender(actor) : 0;
   run_step(step, actor, taken);
   stage_.world().settle();
@@ -275,6 +226,7 @@ void Execution::do_step(std::size_t actor, Taken& taken) {
 
 void Execution::run_step(const Step& step, std::size_t actor, Taken& taken) {
   taken.step = &step;
+  program_.coverage().reached.insert(step.place);
   note_reconfiguration(step);
   ActorState& state = actors_[actor];
   taken.is_by_successor = state.successor.has_value();
@@ -286,16 +238,32 @@ void Execution::run_step(const Step& step, std::size_t actor, Taken& taken) {
     return;
   }
   const std::uint64_t sender = step.hold ? digest_of_sender(actor) : 0;
-  const Stepped stepped = stepper_.start(step, program_.final_errors(step));
+  const Stepped stepped = std::exchange(state.waiting, nullptr) != nullptr
+                              ? stepper_.finish(*step.as)
+                              : stepper_.start(step, program_.final_errors(step));
+  if (stepped.state == Stepped::State::in_background) {
+    state.waiting = &step;
+    return;
+  }
   const std::shared_ptr<StepRun>& run = stepped.run;
   if (stepped.state == Stepped::State::held) {
     held_.push_back({static_cast<int>(actor), &step, *step.hold, sender, run});
     return take_answer(actor, {"UNKNOWN_OUTCOME", "the request is held", {}}, taken);
   }
   deeds_.take(run->deeds);
+  if (step.verb->id == Verb::consume) {
+    const Consumed& read = *run->actor->consumed;
+    std::int64_t& end = consumed_[read.partition];
+    end = std::max(end, read.offsets.empty() ? read.start.value_or(0) : read.offsets.back() + 1);
+  }
   taken.answer = run->answer;
   program_.note_answer(step, run->answer);
   take_answer(actor, run->answer, taken);
+}
+
+void Execution::await_joins() {
+  for (std::size_t actor = 0; actor < actors_.size(); ++actor)
+    if (const Step* step = actors_[actor].waiting) run_step(*step, actor, history_.emplace_back());
 }
 
 void Execution::retire(const std::string& actor) {
@@ -320,7 +288,10 @@ void Execution::do_crash(const Choice& choice, Taken& taken) {
        choice.subject.empty() ? std::nullopt : std::optional(choice.subject), choice.skip,
        choice.unsynced});
   const auto actor = static_cast<std::size_t>(choice.index);
-  run_step(actual_step(actor, {}), actor, taken);
+  if (choice.index >= first_turn_index)
+    do_turn(taken);
+  else
+    run_step(actual_step(actor, {}), actor, taken);
   stage_.world().settle();
   taken.is_crashed = !cluster_.cancel_crash(cut);
   if (!taken.is_crashed) return;
@@ -352,12 +323,14 @@ void Execution::restart(int broker_id) {
   const std::vector<BrokerState> brokers = cluster_.brokers();
   if (std::ranges::none_of(brokers, [](const auto& it) { return it.state == NodeState::down; }))
     crashes_.clear();
-  stage_.world().advance(time_to_return(program_.scenario(), program_.variant()));
+  workers_.pass_time(time_to_return(program_.scenario(), program_.variant()), *this);
 }
 
 void Execution::do_barrier(Taken& taken) {
   const Step& step = *program_.barriers()[barriers_done_++];
   taken.step = &step;
+  program_.coverage().reached.insert(step.place);
+  stepper_.pass_time = [this](Duration it) { workers_.pass_time(it, *this); };
   const ClusterStepResult result = stepper_.start(step).effect;
   if (is_cluster_step(*step.verb)) {
     if (step.verb->id == Verb::restart_broker)
@@ -374,7 +347,11 @@ void Execution::release(std::size_t index, Taken& taken) {
   taken.hold = held.name;
   taken.step = held.step;
   if (held.run == nullptr) {
-    stepper_.faults().release(held.name);
+    workers_.note_release(held.name);
+    if (stepper_.is_late(held.name))
+      stepper_.release(held.name);
+    else
+      stepper_.faults().release(held.name);
     return;
   }
   stepper_.release(held.name);
@@ -387,12 +364,14 @@ void Execution::release(std::size_t index, Taken& taken) {
 void Execution::finish() {
   CHECK(!is_finished_);
   is_finished_ = true;
+  // Another schedule goes on from the state that has come before.
+  if (is_cut_off_ && !is_script_done()) return;
   was_settled_at_end_ = program_.is_ordinary() && is_calm() && partitions_ != nullptr &&
                         std::ranges::all_of(*partitions_, [](const minibroker::PartitionState& it) {
                           return it.leader_id >= 0 && it.last_stable_offset == it.log_end_offset;
                         });
   // What `explore: {steps: N}` cuts off is unchecked, but no counterexample.
-  for (std::size_t actor = 0; actor < actors_.size() && !history_.empty(); ++actor)
+  for (std::size_t actor = 0; actor < actors_.size() && !history_.empty() && !is_cut_off_; ++actor)
     for (const ProgramStep& it : std::span(program_.actors()[actor].steps)
                                      .subspan(first_unchecked(actor, steps_behind(actor))))
       if (program_.expected(*it.step) != nullptr)
@@ -403,21 +382,49 @@ void Execution::finish() {
       restarted_at_end_.push_back(broker.id);
     }
   cluster_.heal_all(stage_.world().clock().now());
-  stage_.world().advance(time_to_decide(program_.scenario()));
+  if (workers_.empty())
+    stage_.world().advance(time_to_decide(program_.scenario()));
+  else
+    finish_workers();
+  deeds_.have_scripts_run_out |= have_scripts_run_out();
   stage_.world().settle();
   observe();
   for (const auto& [name, property] : properties_) program_.coverage().note(name, property, true);
   if (!violation_) note_violation(program_.scenario().finally);
 }
 
-void Execution::observe() {
+// An application would try again after an error, and would poll for input that came late.
+bool Execution::have_scripts_run_out() const {
+  if (!limits_.may_scripts_run_out || !workers_.empty()) return false;
+  return has_disturbed_script_ || !is_script_done() ||
+         std::ranges::any_of(consumed_, [this](const auto& it) {
+           const auto log = cluster_.partition(it.first.topic, it.first.partition);
+           return log &&
+                  std::ranges::any_of(log->batches, [&it](const minibroker::BatchSummary& batch) {
+                    return is_committed_data(batch) && batch.last_offset >= it.second;
+                  });
+         });
+}
+
+const ClusterView& Execution::look() {
+  if (view_ != nullptr) return *view_;
   partitions_ = std::make_shared<const std::vector<minibroker::PartitionState>>(
       limits_.is_reduced && program_.is_ordinary()
           ? observed_partitions(cluster_, partitions_.get())
           : cluster_.partitions());
-  const ClusterView view = direct_view(cluster_, program_.scenario(), *partitions_);
+  auto view =
+      std::make_shared<ClusterView>(direct_view(cluster_, program_.scenario(), *partitions_));
+  view->tables = stage_.tables().logs();
+  view_ = std::move(view);
+  return *view_;
+}
+
+void Execution::observe() {
+  forget_view();
+  const ClusterView& view = look();
+  is_observed_ = true;
   const StepFacts facts{view, program_.scenario(), std::exchange(deeds_, {}),
-                        program_.variant().name, is_finished_};
+                        program_.variant().name, is_finished_ && workers_.empty()};
   for (auto& [name, property] : properties_) {
     property.observe(facts, static_cast<int>(history_.size()) + 1);
     program_.coverage().note(name, property, false);

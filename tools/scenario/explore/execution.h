@@ -14,6 +14,7 @@
 #include "tools/scenario/explore/program.h"
 #include "tools/scenario/properties/monitor.h"
 #include "tools/scenario/stage/stepper.h"
+#include "tools/scenario/workers/workers.h"
 
 namespace fencepost::scenario {
 
@@ -34,6 +35,7 @@ struct Taken {
   // Steps whose `expect` this choice failed or skipped, as indexes of Scenario::steps.
   std::vector<std::size_t> unmet = {};
   bool is_by_successor = false;
+  std::vector<std::string> lines = {};  // what a worker did
 };
 
 // What explore may spend on faults in one schedule.
@@ -50,12 +52,18 @@ struct FaultLimits {
   std::optional<int> steps;                         // the longest schedule
   bool is_reduced = false;                          // see search.h and state_digest.cc
   int actor_crashes = 0;
+  int stalls = 0;
+  int stops = 0;
+  int rebalances = 0;
+  // Input that a script had no steps left for is "not checked". The course's exercises demand that
+  // a script finishes.
+  bool may_scripts_run_out = false;
 
   int sum_of_kinds() const;
   static FaultLimits of(const ExploreBounds& bounds);
 };
 
-class Execution {
+class Execution : private WorkerHost {
  public:
   // All must outlive it. `cluster` is what it begins with, at the time `start`.
   Execution(Program& program, const FaultLimits& limits, const minibroker::Cluster& cluster,
@@ -75,6 +83,16 @@ class Execution {
   // The end of a schedule that has no more choices: brokers come back, links heal, and the time of
   // the longest transaction passes, so that what can be decided is.
   void finish();
+  // Whether the script has done all that it can, so that finish() can judge the workers.
+  bool is_script_done() const;
+  // Ends the joins that still wait, because a scenario file has to await them.
+  void await_joins();
+  // From now on, history() has no answers and lines, which makes copies cheaper.
+  void keep_no_details() { keeps_details_ = false; }
+  // What the workers did in finish().
+  const std::vector<std::string>& final_lines() const { return final_lines_; }
+  // The step that repeats the choice of a worker's turn.
+  std::string turn_step_text(const Choice& choice) const;
 
   // The first of the `always` properties that has broken; after finish() of all.
   const std::optional<Violation>& violation() const { return violation_; }
@@ -124,6 +142,7 @@ class Execution {
     bool stops_after_abort = false;
     Instant last_step = {};
     std::optional<Successor> successor = {};
+    const Step* waiting = nullptr;  // its next step, which has begun
 
     bool has_begun() const {
       return next != 0 || mode != Mode::going || has_asked_again || successor;
@@ -135,7 +154,7 @@ class Execution {
     const Step* step = nullptr;
     std::string name;
     std::uint64_t sender = 0;      // digest_of_sender() before it was sent
-    std::shared_ptr<StepRun> run;  // nothing: markers
+    std::shared_ptr<StepRun> run;  // nothing: markers, or the write of a worker
   };
 
   const ProgramStep* next_step(std::size_t actor) const;
@@ -155,6 +174,11 @@ class Execution {
   void restart(int broker_id);
   void run_step(const Step& step, std::size_t actor, Taken& taken);
   void retire(const std::string& actor);
+  void add_actor_faults(std::vector<Choice>& list) const;
+  void add_request_faults(const Step& step, int index, std::vector<Choice>& list) const;
+  void count_fault(Taken& taken);
+  void take_scripted(const Choice& choice, Taken& taken);
+  bool have_scripts_run_out() const;
   void observe();
   void note_violation(const std::vector<NamedProperty>& properties);
   // actor_reactions.cc
@@ -173,7 +197,25 @@ class Execution {
   // The actor's first step from `step` on whose expectation no predecessor has been checked
   // against.
   std::size_t first_unchecked(std::size_t actor, std::size_t step) const;
+  // worker_turns.cc
+  void add_turns(const std::vector<Turn>& turns, std::vector<Choice>& list) const;
+  void add_worker_faults(const std::vector<Turn>& turns, std::vector<Choice>& list) const;
+  void do_turn(Taken& taken);
+  void note_state();
+  void finish_workers();
+  std::vector<std::string> take_trace();
+  Stepper& stepper() override { return stepper_; }
+  const ClusterView& look() override;
+  void forget_view() override {
+    view_ = nullptr;
+    is_observed_ = false;
+  }
+  bool may_go_on() override;
+  void take_step(const TracedStep& traced, StepRun* run) override;
   // state_digest.cc
+  void add_brokers_and_memory(Digest& digest,
+                              const std::map<std::int64_t, std::string>& owners) const;
+  std::uint64_t key_with_workers() const;
   void add_progress(Digest& digest, std::size_t actor) const;
   void add_actors(Digest& digest) const;
   bool is_gone_for_good(std::size_t actor) const;
@@ -210,6 +252,15 @@ class Execution {
   std::vector<int> restarted_at_end_;
   bool is_finished_ = false;
   bool was_settled_at_end_ = false;
+  std::shared_ptr<const ClusterView> view_;  // of partitions_; null if it is outdated
+  bool is_observed_ = false;                 // the properties have seen it
+  Workers workers_;
+  std::vector<std::uint64_t> keys_;  // of this schedule's states, if it has workers
+  bool is_cut_off_ = false;          // the state has come before, or the schedule is too long
+  std::vector<std::string> final_lines_;
+  bool keeps_details_ = true;
+  bool has_disturbed_script_ = false;  // by an error or a crash
+  OffsetMap consumed_;                 // how far scripted actors have read
 };
 
 }  // namespace fencepost::scenario

@@ -1,8 +1,10 @@
 #include "tools/scenario/explore/explorer.h"
 
+#include "protocol/base/text.h"
 #include "tools/scenario/explore/counterexample.h"
 #include "tools/scenario/explore/jobs.h"
 #include "tools/scenario/explore/samples.h"
+#include "tools/scenario/explore/shorten.h"
 #include "tools/scenario/parse/parser.h"
 #include "tools/scenario/run/engine.h"
 #include "tools/scenario/verdict/property_verdict.h"
@@ -28,6 +30,8 @@ class Explorer {
 
   ExploreResult run() {
     FaultLimits limits = FaultLimits::of(program_.bounds());
+    limits.may_scripts_run_out = options_.may_scripts_run_out;
+    result_.has_workers = program_.has_workers();
     result_.rounds = limits.all + 1;
     if (options_.random != 0) {
       result_.rounds = 1;
@@ -87,7 +91,9 @@ class Explorer {
   // Schedules share their states, so only one schedule has counts that are the same in every
   // search.
   void describe_coverage() {
-    result_.faults = explored_faults(program_.bounds(), coverage_);
+    result_.faults = explored_faults(program_.bounds(), coverage_, program_.has_workers(),
+                                     program_.has_several_members());
+    describe_steps();
     FaultLimits limits;
     limits.steps = program_.bounds().steps;
     limits.is_reduced = true;
@@ -113,6 +119,20 @@ class Explorer {
       }
   }
 
+  void describe_steps() {
+    result_.has_waited = coverage_.has_waited;
+    result_.has_judged = !coverage_.judged.empty();
+    std::set<Place> named = coverage_.reached;
+    for (const Step& step : program_.scenario().steps) {
+      if (!step.runs_in(result_.variant) || (step.in_worker && step.in_worker->is_default))
+        continue;
+      if (named.insert(step.place).second)
+        result_.unreached.push_back(step_label(step));
+      else
+        result_.has_judged |= program_.expected(step) != nullptr && step.expect->is_required;
+    }
+  }
+
   void name_unanswered() {
     for (const auto& [index, is_expected] : answered_) {
       const Step& step = program_.scenario().steps.at(index);
@@ -127,8 +147,12 @@ class Explorer {
     result_.executions += round.all.executions;
     result_.failure = round.failure;
     result_.is_stopped = round.all.is_stopped;
+    if (round.all.is_stopped) result_.stopped_states = round.all.states.size();
     if (round.all.found) {
-      write_down(limits, *round.all.found);
+      write_down(limits,
+                 program_.has_workers()
+                     ? shortened({program_, limits, cluster_, settings_.start}, *round.all.found)
+                     : *round.all.found);
       return false;
     }
     if (!round.failure.empty() || round.all.is_stopped) return false;
@@ -144,12 +168,13 @@ class Explorer {
     for (const Choice& choice : found.schedule) execution.take(choice);
     if (!execution.violation()) execution.finish();
     CHECK(execution.violation().has_value());
+    execution.await_joins();
     result_.violation = execution.violation();
     const auto is_unanswered = [](const Taken& it) {
       return it.choice.kind == ChoiceKind::hold ||
              (it.answer && it.answer->outcome == "UNKNOWN_OUTCOME");
     };
-    if (result_.violation->property == "every_input_is_output" &&
+    if (!limits.may_scripts_run_out && result_.violation->property == "every_input_is_output" &&
         std::ranges::any_of(execution.history(), is_unanswered))
       result_.violation->why +=
           "; if the application would try again, give it one more round with `repeat`";
@@ -194,6 +219,10 @@ std::vector<std::string> ExploreResult::coverage_lines() const {
   for (const PropertyReport& it : properties)
     all.push_back(it.name +
                   (it.is_checked ? ": holds: " + it.evidence : ": not checked: " + it.reason));
+  if (has_waited)
+    all.emplace_back("in some schedules, a worker has to wait for a transaction timeout");
+  if (!unreached.empty())
+    all.push_back("not reached in any schedule: " + fencepost::join(unreached, "; "));
   if (!faults.empty())
     for (std::string& line : explored_fault_lines(faults)) all.push_back(std::move(line));
   return all;

@@ -21,7 +21,8 @@ struct ExploreOptions {
   // Shown while it goes on; false stops it.
   std::function<bool(const std::string& variant, int round, int rounds, const SearchProgress&)>
       go_on;
-  bool is_reduced = true;  // false runs every transition, to check the reductions
+  bool is_reduced = true;           // false runs every transition, to check the reductions
+  bool may_scripts_run_out = true;  // see FaultLimits
 };
 
 // An `expect` that fails, or whose step does not run, in some schedules.
@@ -59,6 +60,11 @@ struct ExploreResult {
   // Of a search that has ended without a counterexample.
   std::vector<PropertyReport> properties = {};
   std::vector<ExploredFault> faults = {};
+  std::vector<std::string> unreached = {};  // "line 5, P.end_txn"
+  bool has_judged = false;                  // a property or a requirement had something to judge
+  bool has_waited = false;                  // a worker could go on only after a timeout
+  bool has_workers = false;                 // they loop, so `schedules` means little
+  std::uint64_t stopped_states = 0;         // of the round that was stopped
 
   int unchecked_properties() const;
   // One line for each property, and then the kinds of fault.

@@ -82,6 +82,7 @@ void IndependentOrders::record(std::uint64_t from, std::uint64_t to, const Execu
   if (kind != ChoiceKind::step && kind != ChoiceKind::hold && kind != ChoiceKind::lose_reply &&
       !is_only_release)
     return;
+  if (program_.has_workers() || bounds.rebalances > 0) return;
   if (taken.is_by_successor) return;  // what it skips next depends on offsets and snapshots
   if (!program_.is_ordinary() || execution.now() - began > brief_step_max || !execution.is_calm())
     return;

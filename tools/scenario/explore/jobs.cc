@@ -48,8 +48,13 @@ RoundResult search_together(const Ground& ground, int jobs, const Search::GoOn& 
 RoundResult run_in_jobs(const Ground& ground, int jobs, const Search::GoOn& go_on) {
   RoundResult first =
       jobs > 1 ? search_together(ground, jobs, go_on) : search_alone(ground, go_on, std::nullopt);
-  const bool is_best = jobs == 1 && !ground.limits.is_reduced;
+  const bool is_best = jobs == 1 && (!ground.limits.is_reduced || ground.program.has_workers());
   if (!first.all.found || !first.failure.empty() || is_best) return first;
+  // The counterexample must not depend on which process was first.
+  if (ground.program.has_workers()) {
+    RoundResult alone = search_alone(ground, go_on, std::nullopt);
+    return alone.all.found ? alone : first;
+  }
   // These searches end at any counterexample; the shortest takes one more.
   return search_alone(ground, go_on, std::move(first.all.found));
 }

@@ -34,6 +34,7 @@ Program::Program(const Scenario& scenario, const Variant& variant)
     : scenario_(scenario), variant_(variant), bounds_(scenario.explore.value_or(ExploreBounds{})) {
   for (const Step& step : scenario.steps) {
     if (!step.runs_in(variant.name)) continue;
+    if (step.in_worker) break;
     classify(step);
     if (step.actor.empty()) {
       barriers_.push_back(&step);
@@ -55,7 +56,7 @@ void Program::find_work_units() {
       for (const auto& [partition, offset] : it.step->arguments.offsets("offsets"))
         counted.insert(partition);
   for (ActorProgram& actor : actors_) {
-    if (bounds_.crashing_actors.empty() ? supplies_counted_input(actor, counted)
+    if (bounds_.crashing_actors.empty() ? has_workers() || supplies_counted_input(actor, counted)
                                         : !bounds_.crashing_actors.contains(actor.name))
       continue;
     std::vector<const Step*> steps;
@@ -81,6 +82,15 @@ void Program::classify(const Step& step) {
       names_producer_ids_ || step.arguments.has("member_id") ||
       step.source.find("__") != std::string::npos)
     is_ordinary_ = false;
+}
+
+bool Program::has_several_members() const {
+  const auto joins = [](const ProgramStep& it) {
+    return it.step->verb->effect == Effect::membership;
+  };
+  return !has_workers() && std::ranges::count_if(actors_, [&](const ActorProgram& it) {
+                             return std::ranges::any_of(it.steps, joins);
+                           }) > 1;
 }
 
 void Program::find_twins() {
@@ -120,6 +130,7 @@ const Step& Program::deviating(const Step& step, const Deviation& deviation) {
           {std::string(step.verb->shorthand), step.place, step.written});
     changed->written.entries.push_back({"group", step.place, text_node(deviation.group)});
   }
+  if (!deviation.background.empty()) changed->as = deviation.background;
   if (deviation.insists) changed->retry = true;
   changed->lose_reply = changed->lose_reply || deviation.is_reply_lost;
   if (!deviation.hold.empty()) {
@@ -186,7 +197,11 @@ std::vector<Mistake> step_refusals(const Scenario& scenario) {
     mistakes.push_back(
         {{1, 1}, "explore cannot schedule a real Processor; use run, or torture --simulated"});
   for (const Step& step : scenario.steps) {
+    if (step.in_worker) break;
     const Verb verb = step.verb->id;
+    if (verb == Verb::turn)
+      mistakes.push_back(
+          {step.place, "explore chooses the turns of workers itself; leave out 'turn'"});
     if (step.hold || verb == Verb::release)
       mistakes.push_back({step.place,
                           "explore holds and releases requests itself; write "
@@ -199,6 +214,14 @@ std::vector<Mistake> step_refusals(const Scenario& scenario) {
       mistakes.push_back(
           {step.place, "explore chooses the order of steps itself; leave out 'as' and 'await'"});
   }
+  return mistakes;
+}
+
+std::vector<Mistake> script_refusals(const Scenario& scenario) {
+  std::vector<Mistake> mistakes = step_refusals(scenario);
+  if (!scenario.steps.empty() && scenario.steps.back().in_worker)
+    mistakes.push_back({scenario.steps.back().place,
+                        "a file with workers cannot be taken step by step; run or explore it"});
   return mistakes;
 }
 

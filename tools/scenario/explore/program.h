@@ -34,9 +34,10 @@ struct ActorProgram {
 struct Deviation {
   bool is_abort = false;  // an end_txn that aborts, whatever it was to do
   bool is_reply_lost = false;
-  bool insists = false;    // as with `retry: true`
-  std::string hold;        // the name that it is held under; empty: it is not
-  std::string group = {};  // for a successor that has skipped the step which names it
+  bool insists = false;         // as with `retry: true`
+  std::string hold;             // the name that it is held under; empty: it is not
+  std::string group = {};       // for a successor that has skipped the step which names it
+  std::string background = {};  // as with `as`
   auto operator<=>(const Deviation&) const = default;
 };
 
@@ -61,6 +62,9 @@ class Program {
   // Whether steps affect each other only through the ids, partitions and groups that they name:
   // no defect, scripted fault, operator's change, literal id or direct use of an internal topic.
   bool is_ordinary() const { return is_ordinary_; }
+  bool has_workers() const { return !variant_.workers.empty(); }
+  // Whether a join of one scripted actor can wait for another.
+  bool has_several_members() const;
   // The step with the deviation; it lives as long as the program.
   const Step& deviating(const Step& step, const Deviation& deviation);
 
@@ -108,5 +112,8 @@ std::vector<Mistake> step_refusals(const Scenario& scenario);
 // Such a variant cannot be explored: a running Processor cannot be copied or scheduled step by
 // step.
 bool runs_processor(const Scenario& scenario, const Variant& variant);
+
+// Why the scenario cannot be played step by step, as --table and the course do.
+std::vector<Mistake> script_refusals(const Scenario& scenario);
 
 }  // namespace fencepost::scenario

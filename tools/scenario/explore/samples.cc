@@ -38,6 +38,7 @@ class Swarm {
 
  private:
   bool has(ChoiceKind kind) const {
+    if (kind > ChoiceKind::crash) kind = ChoiceKind::clock;
     const bool is_crash = kind == ChoiceKind::crash_now;
     return has_kind_[static_cast<std::size_t>(is_crash ? ChoiceKind::crash : kind)];
   }
@@ -62,13 +63,15 @@ class Swarm {
   }
 
   std::uint64_t weight(const Choice& choice) const {
-    return choice.kind == ChoiceKind::step ? hurry_[static_cast<std::size_t>(choice.index)] : 2;
+    return choice.kind == ChoiceKind::step && choice.index < first_turn_index
+               ? hurry_[static_cast<std::size_t>(choice.index)]
+               : 2;
   }
 
   Random random_;
   const FaultLimits& limits_;
   std::uint64_t fault_odds_ = 0;
-  bool has_kind_[choice_kinds] = {};
+  bool has_kind_[static_cast<std::size_t>(ChoiceKind::crash) + 1] = {};
   std::vector<std::uint64_t> hurry_;
 };
 
@@ -99,7 +102,7 @@ void run_sample(const Ground& ground, Swarm swarm, Share& share) {
 FaultLimits beyond(const FaultLimits& bounds) {
   FaultLimits limits = bounds;
   for (int* count : {&limits.crashes, &limits.held, &limits.held_markers, &limits.lost_replies,
-                     &limits.actor_crashes})
+                     &limits.actor_crashes, &limits.stalls, &limits.stops, &limits.rebalances})
     if (*count > 0) *count += more_of_each;
   for (const Duration amount : bounds.clock) limits.clock.push_back(amount);
   limits.all = limits.sum_of_kinds();

@@ -52,6 +52,7 @@ void Search::join(SharedStates& others, int job) {
 
 void Search::go_to(const Schedule& path) {
   execution_ = std::make_unique<Execution>(program_, limits_, cluster_, start_);
+  execution_->keep_no_details();
   ++executions_;
   for (const Choice& choice : path) execution_->take(choice);
   executed_choices_ += path.size();
@@ -82,7 +83,9 @@ void Search::push_frame(std::vector<Frame>& stack, std::uint64_t digest,
 
 void Search::remember(std::uint64_t digest, SeenState seen, std::size_t length) {
   const auto [at, is_new] = seen_.try_emplace(digest);
-  seen.length = is_reduced() ? 0 : is_new ? length : std::min(at->second.length, length);
+  seen.length = is_reduced() || program_.has_workers() ? 0
+                : is_new                               ? length
+                                                       : std::min(at->second.length, length);
   at->second = std::move(seen);
   if (others_ != nullptr) others_->remember(digest, at->second);
 }
@@ -115,7 +118,7 @@ std::uint64_t Search::run() {
   go_to(path);
   std::vector<Frame> stack;
   push_frame(stack, execution_->digest(), execution_->choices());
-  const bool ends_at_first = is_reduced();
+  const bool ends_at_first = is_reduced() || program_.has_workers();
   while (!is_stopped_ && !(ends_at_first && best_)) {
     Frame& top = stack.back();
     if (top.next < top.choices.size()) {

@@ -44,6 +44,10 @@ std::string lines_of_share(const Share& share) {
   for (const std::string& name : share.coverage.bypassed) text += "bypassed " + name + "\n";
   for (const auto& [name, reason] : share.coverage.unreadable)
     text += "unreadable " + name + " " + reason + "\n";
+  for (const Place& it : share.coverage.reached)
+    text += "reached " + hexadecimal(static_cast<std::uint64_t>(it.line)) + " " +
+            hexadecimal(static_cast<std::uint64_t>(it.column)) + "\n";
+  if (share.coverage.has_waited) text += "waited \n";
   if (share.is_stopped) text += "stopped \n";
   text += "schedules " + hexadecimal(share.schedules) + "\n";
   return text;
@@ -67,6 +71,10 @@ void take_line(Share& all, std::string_view line) {
   if (word == "judged") all.coverage.judged.emplace(rest);
   if (word == "bypassed") all.coverage.bypassed.emplace(rest);
   const std::size_t end = rest.find(' ');
+  if (word == "waited") all.coverage.has_waited = true;
+  if (word == "reached")
+    all.coverage.reached.insert(
+        {static_cast<int>(number_of(rest)), static_cast<int>(number_of(rest.substr(end + 1)))});
   if (word == "unreadable")
     all.coverage.note_unreadable(std::string(rest.substr(0, end)),
                                  std::string(rest.substr(end + 1)));

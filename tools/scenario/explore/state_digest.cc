@@ -124,6 +124,7 @@ void add(Digest& digest, const Owners& owners, const Actor& actor) {
   for (const std::string& it : actor.added_groups) digest.add(it);
   digest.add(actor.transaction);
   digest.add(actor.is_transaction_used);
+  for (const auto& [partition, state] : actor.states) add_state(digest, state);
   if (!actor.consumed) return;
   for (const auto& [partition, offset] : actor.consumed->next_offsets) digest.add(offset);
   for (const KeyValue& it : actor.consumed->records) digest.add(to_string(it) + "\n");
@@ -172,6 +173,8 @@ void Execution::add_progress(Digest& digest, std::size_t actor) const {
   digest.add(static_cast<std::int64_t>(state.mode));
   digest.add(state.has_asked_again);
   digest.add(state.stops_after_abort);
+  if (state.waiting != nullptr)
+    digest.add(stepper_.waiting().at(*state.waiting->as)->is_done ? "joined" : "joining");
   if (state.successor) {
     digest.add(static_cast<std::int64_t>(state.successor->resume));
     digest.add(static_cast<std::int64_t>(std::max(state.next, state.successor->reached)));
@@ -225,8 +228,10 @@ bool Execution::has_failed_over() const {
 }
 
 void Execution::add_actors(Digest& digest) const {
-  const bool keeps_all_ages = !limits_.is_reduced || may_have_other_timers(program_);
-  const std::vector<minibroker::GroupState> groups = cluster_.groups();
+  const bool keeps_all_ages =
+      workers_.empty() && (!limits_.is_reduced || may_have_other_timers(program_));
+  const std::vector<minibroker::GroupState> groups =
+      workers_.empty() ? cluster_.groups() : std::vector<minibroker::GroupState>();
   const Instant now = stage_.now();
   for (std::size_t actor = 0; actor < actors_.size(); ++actor) {
     if (is_gone_for_good(actor))
@@ -244,27 +249,29 @@ void Execution::add_actors(Digest& digest) const {
     digest.add(static_cast<std::int64_t>(sender));
     digest.add(is_markers);
   }
-  for (const int count :
-       {used_.crashes, used_.held, used_.held_markers, used_.lost_replies, used_.actor_crashes})
-    digest.add(count);
-  for (const int it : clock_used_) digest.add(it);
+  // Once the budget is spent, it does not matter on what.
+  const bool is_spent = !workers_.empty() && limits_.is_reduced && used_.all == limits_.all;
+  for (const int count : {used_.crashes, used_.held, used_.held_markers, used_.lost_replies,
+                          used_.actor_crashes, used_.stalls, used_.stops, used_.rebalances})
+    digest.add(is_spent ? -1 : count);
+  for (const int it : clock_used_)
+    if (!is_spent) digest.add(it);
   if (limits_.steps) digest.add(static_cast<std::int64_t>(history_.size()));
   digest.add(static_cast<std::int64_t>(reconfigurations_.value()));
   if (crashes_.empty() || has_failed_over()) return;
   for (const std::uint64_t it : crashes_) digest.add(static_cast<std::int64_t>(it));
 }
 
-std::uint64_t Execution::digest() const {
+// It leaves out what the properties remember, because that may grow in a cycle.
+std::uint64_t Execution::key_with_workers() const {
   Digest digest;
   add_actors(digest);
-  const Instant now = stage_.now();
-  const std::vector<minibroker::TransactionState> transactions = cluster_.transactions();
-  const Owners owners =
-      program_.names_producer_ids() ? Owners{} : owners_of(transactions, stage_.actors());
-  for (const minibroker::TransactionState& it : transactions) add(digest, owners, it, now);
-  for (const minibroker::GroupState& it : cluster_.groups()) add(digest, owners, it);
-  if (partitions_ != nullptr)
-    for (const PartitionState& it : *partitions_) add(digest, owners, it);
+  digest.add(static_cast<std::int64_t>(workers_.key(stage_, *view_, limits_.is_reduced)));
+  add_brokers_and_memory(digest, owners_of(view_->transactions, {}));
+  return digest.value();
+}
+
+void Execution::add_brokers_and_memory(Digest& digest, const Owners& owners) const {
   for (const minibroker::BrokerState& it : cluster_.brokers()) {
     digest.add(static_cast<std::int64_t>(it.state));
     digest.add(it.is_fenced);
@@ -275,9 +282,28 @@ std::uint64_t Execution::digest() const {
     if (actor != stage_.actors().end() && !is_gone_for_good(i)) add(digest, owners, *actor->second);
   }
   cluster_.faults().add_to(digest);
+}
+
+std::uint64_t Execution::digest() const {
+  Digest digest;
   for (const auto& [name, property] : properties_) property.add_memory(digest);
   if (may_lose_unsynced()) digest.add(static_cast<std::int64_t>(cluster_.disk_digest()));
-
+  if (!workers_.empty()) digest.add(static_cast<std::int64_t>(keys_.back()));
+  if (!workers_.empty() && limits_.is_reduced) return digest.value();
+  add_actors(digest);
+  const Instant now = stage_.now();
+  const std::vector<minibroker::TransactionState> transactions = cluster_.transactions();
+  const Owners owners =
+      program_.names_producer_ids() ? Owners{} : owners_of(transactions, stage_.actors());
+  for (const minibroker::TransactionState& it : transactions)
+    add(digest, owners, it, workers_.empty() ? now : it.started.value_or(now));
+  for (const minibroker::GroupState& it : cluster_.groups()) add(digest, owners, it);
+  if (partitions_ != nullptr)
+    for (const PartitionState& it : *partitions_) add(digest, owners, it);
+  if (!workers_.empty()) return digest.value();
+  if (const auto& tables = stage_.tables().logs())
+    for (const PartitionState& it : *tables) add(digest, owners, it);
+  add_brokers_and_memory(digest, owners);
   digest.add(rough(now - start_, std::chrono::seconds(10)));
   return digest.value();
 }

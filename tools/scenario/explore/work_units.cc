@@ -44,8 +44,9 @@ void extend_unit(WorkUnit& unit, const Step& step, std::size_t position) {
   unit.consumes |= kind == Duty::consume;
   unit.writes |= kind == Duty::write;
   unit.commits |= kind == Duty::commit;
-  unit.has_literals |= (kind == Duty::write && step.verb->id != Verb::transform) ||
-                       (kind == Duty::commit && !step.arguments.text("offsets"));
+  unit.has_literals |=
+      (kind == Duty::write && (step.verb->id == Verb::produce || step.verb->is_request())) ||
+      (kind == Duty::commit && !step.arguments.text("offsets"));
 }
 
 }  // namespace

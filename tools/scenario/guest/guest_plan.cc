@@ -35,7 +35,7 @@ struct VerbAcls {
 
 constexpr std::array verb_acls{
     VerbAcls{"init_producer_id end_txn", {"", "", "WRITE"}},
-    VerbAcls{"add_partitions_to_txn produce transform", {"WRITE", "", "WRITE"}},
+    VerbAcls{"add_partitions_to_txn produce transform snapshot", {"WRITE", "", "WRITE"}},
     VerbAcls{"add_offsets_to_txn txn_offset_commit", {"READ", "READ", "WRITE"}},
     VerbAcls{"join join_group sync_group heartbeat leave_group offset_commit consume "
              "consumer_group_heartbeat share_group_heartbeat share_fetch share_acknowledge "

@@ -5,6 +5,7 @@
 #include <array>
 #include <vector>
 
+#include "tools/scenario/language/actor_verb_results.h"
 #include "tools/scenario/language/request_arguments.h"
 #include "tools/scenario/language/verb_traits_table.h"
 
@@ -14,6 +15,7 @@ namespace {
 
 using protocol::ApiKey;
 using enum ArgumentType;
+using namespace actor_verb_results;
 using request_arguments::timeout;
 using request_arguments::version;
 
@@ -106,6 +108,11 @@ constexpr std::array txn_offset_commit_arguments{
     generation,
     member_id,
     instance_id,
+    ArgumentSpec{
+        "member", choice,
+        "whose generation to send: the current one, that of a worker's last on_assigned, or none",
+        false, "current|assigned|none"}
+        .by_default("current"),
     ArgumentSpec{"add_offsets", boolean,
                  "false: do not send AddOffsetsToTxn first where the version needs it"}
         .by_default("true"),
@@ -234,7 +241,10 @@ constexpr std::array recover_arguments{
     ArgumentSpec{"bound", choice, "the offset up to which recovery reads", false,
                  "high_watermark|last_stable_offset"}
         .by_default("high_watermark"),
-    ArgumentSpec{"stall_timeout", duration, "how long to wait without progress before failing"}
+    ArgumentSpec{
+        "stall_timeout", choice_or_duration,
+        "how long to wait without progress before failing; only a worker can wait for ever", false,
+        "never"}
         .by_default("3m")};
 constexpr std::array watermarks_arguments{ArgumentSpec{"of", partition, "the partition", true}};
 
@@ -255,6 +265,9 @@ constexpr std::array consume_arguments{
     isolation.by_default("read_committed"),
     ArgumentSpec{"start", int64, "the first offset to read"}.by_default(
         "the committed offset, or the earliest"),
+    ArgumentSpec{"reset", choice, "where to start without a committed offset", false,
+                 "earliest|latest"}
+        .by_default("earliest"),
     ArgumentSpec{"stall_timeout", duration, "how long to wait for a stable offset"}.by_default(
         "3m")};
 constexpr std::array transform_arguments{output, append, acks, timeout, version};
@@ -272,64 +285,6 @@ constexpr std::array relay_arguments{
         .by_default("the newest"),
     ArgumentSpec{"result", choice, "how the transaction ends", false, results}.by_default(
         "commit")};
-
-constexpr std::array producer_returns{
-    ReturnSpec{"producer_id", Shape::number, "the value that the coordinator returned"},
-    ReturnSpec{"producer_epoch", Shape::number, "the value that the coordinator returned"}};
-constexpr std::array produce_returns{
-    ReturnSpec{"offset", Shape::number, "the number of the batch's first record"}};
-constexpr std::array coordinator_returns{ReturnSpec{"node", Shape::number, "the broker's id"}};
-constexpr ReturnSpec own_member_id{"member_id", Shape::text, "the member id; it is not printed"};
-constexpr std::array join_group_returns{
-    ReturnSpec{"generation", Shape::number, "the group's generation"},
-    ReturnSpec{"leader", Shape::boolean, "whether this member is the leader"}, own_member_id};
-constexpr std::array assignment_returns{
-    ReturnSpec{"partitions", Shape::list, "the assigned partitions"}};
-constexpr std::array join_returns{ReturnSpec{"partitions", Shape::list, "the assigned partitions"},
-                                  ReturnSpec{"generation", Shape::number, "the group's generation"},
-                                  own_member_id};
-constexpr std::array offset_fetch_returns{
-    ReturnSpec{"offsets", Shape::map, "the committed offsets, such as {in-0: 10}; -1 means none"}};
-constexpr std::array describe_groups_returns{
-    ReturnSpec{"state", Shape::text, "Stable, Empty, Dead, ..."},
-    ReturnSpec{"members", Shape::number, "the total number"}};
-constexpr std::array list_offsets_returns{
-    ReturnSpec{"offset", Shape::number, "the offset; -1 if no record is that young"}};
-constexpr std::array fetch_returns{
-    ReturnSpec{"records", Shape::list,
-               "the records as the broker sent them, including aborted ones"},
-    ReturnSpec{"aborted", Shape::number,
-               "the number of aborted transactions listed in the response"},
-    ReturnSpec{"high_watermark", Shape::number, "the partition's current value"},
-    ReturnSpec{"last_stable_offset", Shape::number, "the partition's current value"}};
-constexpr std::array describe_transactions_returns{
-    ReturnSpec{"state", Shape::text, "Ongoing, CompleteCommit, ..."},
-    ReturnSpec{"producer_id", Shape::number,
-               "the value that the coordinator has for this transactional id"},
-    ReturnSpec{"producer_epoch", Shape::number,
-               "the value that the coordinator has for this transactional id"},
-    ReturnSpec{"partitions", Shape::list, "the partitions in the transaction"}};
-constexpr std::array describe_producers_returns{
-    ReturnSpec{"open", Shape::list, "first offset of each open transaction"},
-    ReturnSpec{"producers", Shape::number,
-               "the number of producers that the leader has state for"}};
-constexpr std::array delete_records_returns{
-    ReturnSpec{"low_watermark", Shape::number, "the new log start offset"}};
-constexpr std::array metadata_returns{
-    ReturnSpec{"topics", Shape::map, "the number of partitions of each topic, such as {state: 1}"},
-    ReturnSpec{"brokers", Shape::number, "the total number"}};
-constexpr std::array api_versions_returns{
-    ReturnSpec{"transaction_version", Shape::number,
-               "the finalized level of transaction.version; 0 if the release has none"}};
-constexpr std::array read_returns{ReturnSpec{"records", Shape::list, "[k1=s1]"},
-                                  ReturnSpec{"state", Shape::map, "the last value of each key"}};
-constexpr std::array recover_returns{
-    ReturnSpec{"state", Shape::map, "the last value of each key"},
-    ReturnSpec{"records", Shape::number, "the number of records read"},
-    ReturnSpec{"target", Shape::number, "the offset up to which recovery had to read"}};
-constexpr std::array watermarks_returns{
-    ReturnSpec{"high_watermark", Shape::number, "the partition's current value"},
-    ReturnSpec{"last_stable_offset", Shape::number, "the partition's current value"}};
 
 constexpr VerbSpec of_client(Verb id, std::string_view meaning, std::string_view shorthand,
                              std::span<const ArgumentSpec> arguments,
@@ -485,6 +440,7 @@ constexpr std::array all_verbs{
 std::span<const VerbSpec> actor_verbs() {
   static const std::vector<VerbSpec> verbs = [] {
     std::vector<VerbSpec> joined(all_verbs.begin(), all_verbs.end());
+    for (const VerbSpec& verb : state_verbs()) joined.push_back(verb);
     for (const VerbSpec& verb : processor_verbs()) joined.push_back(verb);
     for (const VerbSpec& verb : operator_verbs()) joined.push_back(verb);
     return joined;

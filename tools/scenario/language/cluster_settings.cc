@@ -31,6 +31,10 @@ minibroker::ClusterSettings cluster_settings(const Scenario& scenario, const Var
   settings.start = run_start;
   settings.latency = latency;
   settings.topics = scenario.topics;
+  // A search copies every partition for each state, and the other 98 would stay empty.
+  if (!variant.workers.empty())
+    settings.offsets_topic_num_partitions = settings.transaction_state_log_num_partitions =
+        settings.broker_count;
   for (const auto* map : {&scenario.settings, &variant.settings})
     for (const auto& [name, value] : *map) CHECK(apply_setting(settings, name, value).ok());
   // Only the defaults follow the number of brokers.

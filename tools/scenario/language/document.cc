@@ -219,9 +219,11 @@ Node parse_document(const std::string& file_text, std::vector<Mistake>& mistakes
       mistakes.push_back(*wrong);
       return {};
     }
-    mistakes.push_back(
-        {exception.mark.is_null() ? Place{} : place,
-         is_limit ? too_large : "not valid YAML: " + exception.msg + whitespace_hint(text)});
+    std::string hint = whitespace_hint(text);
+    if (hint.empty() && exception.msg == YAML::ErrorMsg::MAP_VALUE)
+      hint = "; a text with a colon needs quotes, as in title: \"KAFKA-1: a race\"";
+    mistakes.push_back({exception.mark.is_null() ? Place{} : place,
+                        is_limit ? too_large : "not valid YAML: " + exception.msg + hint});
     return {};
   }
 }

@@ -3,6 +3,7 @@ scenario_sources += files(
   'cluster_settings.cc',
   'cluster_step_checks.cc',
   'document.cc',
+  'fold.cc',
   'matching.cc',
   'mistakes.cc',
   'naming.cc',

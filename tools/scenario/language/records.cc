@@ -115,4 +115,11 @@ protocol::NewRecord new_record(const KeyValue& record, std::int64_t timestamp_ms
   return out;
 }
 
+std::vector<KeyValue> literal_records(const Step& step) {
+  std::vector<KeyValue> records = step.arguments.records("records");
+  if (records.empty())
+    records.push_back({step.arguments.text("key"), step.arguments.text("value")});
+  return records;
+}
+
 }  // namespace fencepost::scenario

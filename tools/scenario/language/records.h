@@ -30,4 +30,7 @@ KeyValue exact_record(const protocol::Record& record);
 KeyValue readable_record(const protocol::Record& record);
 protocol::NewRecord new_record(const KeyValue& record, std::int64_t timestamp_ms);
 
+// The records that a `produce` step spells out.
+std::vector<KeyValue> literal_records(const Step& step);
+
 }  // namespace fencepost::scenario

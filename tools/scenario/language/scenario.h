@@ -16,6 +16,7 @@
 #include "protocol/topic_partition.h"
 #include "tools/scenario/language/document.h"
 #include "tools/scenario/language/verbs.h"
+#include "tools/scenario/language/worker.h"
 
 namespace fencepost::scenario {
 
@@ -146,6 +147,8 @@ struct Step {
   std::set<std::string> uses = {};  // the saved values in its arguments and expectation
   // The wrong result of a sound release, which `note` explains. It does not fail the run.
   std::optional<Expectation> known_bug = {};
+  std::optional<WorkerPlace> in_worker = {};  // nothing: a step of the script
+  std::string rebound_counter = {};  // in its actor's name, and bound by two nested repeats
 
   bool runs_in(const std::string& variant) const;
 };
@@ -164,6 +167,7 @@ struct Variant {
   std::string premise = {};
   int transaction_protocol = 2;  // the newest that its producers use; 1 is that before KIP-890
   std::map<std::string, int> needs = {};  // the lowest API versions and feature levels, by name
+  std::vector<Worker> workers = {};
 };
 
 // The promise that a scenario tests, which its title states.
@@ -193,6 +197,10 @@ struct ExploreBounds {
   std::map<std::string, std::set<std::string>> breaks;  // properties that have to break, by variant
   int actor_crashes = 0;
   std::set<std::string> crashing_actors = {};  // empty: all
+  int stalls = 0;                              // of workers, until their group evicts them
+  int stops = 0;                               // clean shutdowns of workers
+  int rebalances = 0;              // joins of scripted actors during which the others move
+  std::optional<int> faults = {};  // of all kinds together
 };
 
 // Topics between which each record is to be copied exactly once.
@@ -243,6 +251,8 @@ struct Scenario {
   std::vector<SnapshotStore> snapshots = {};                  // as the file declares them
   std::set<std::string> topics_with_replication_factor = {};  // the file names it for these
   TargetCluster target = TargetCluster::described;
+  std::set<std::string> tables = {};
+  std::set<std::string> worker_properties = {};  // that fit the workers, even if left out
 };
 
 }  // namespace fencepost::scenario

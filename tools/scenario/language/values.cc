@@ -64,7 +64,7 @@ Result<ArgumentValue> parse_topics(const ArgumentSpec& spec, const Node& node) {
 }
 
 Result<ArgumentValue> parse_offsets(const ArgumentSpec& spec, const Node& node) {
-  if (node.text == "consumed") return ArgumentValue(node.text);
+  if (node.text == "consumed" || node.text == "previous") return ArgumentValue(node.text);
   if (!node.is_map() || node.entries.empty()) return wanted(spec, node);
   OffsetMap offsets;
   for (const Node::Entry& entry : node.entries) {

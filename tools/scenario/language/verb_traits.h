@@ -83,6 +83,20 @@ enum class Verb {
   elect,
   move_coordinator,
   note,
+  fold,
+  snapshot,
+  load,
+  store,
+  turn,
+  rollback,
+  rewind,
+  seek,
+  keep,
+  retry,
+  ignore,
+  restart,
+  exit,
+  await_workers,
 };
 
 // What a step can change or depend on. `anything` is always safe for an actor's verb.

@@ -94,6 +94,20 @@ inline constexpr auto verb_traits = std::to_array<VerbTraits>({
     {Verb::elect, "elect", Effect::cluster, Duty::none, Transaction::none},
     {Verb::move_coordinator, "move_coordinator", Effect::cluster, Duty::none, Transaction::none},
     {Verb::note, "note", Effect::nothing, Duty::none, Transaction::none},
+    {Verb::fold, "fold", Effect::reads, Duty::add, Transaction::none},
+    {Verb::snapshot, "snapshot", Effect::writes, Duty::write, Transaction::adds},
+    {Verb::load, "load", Effect::anything, Duty::start_up, Transaction::none},
+    {Verb::store, "store", Effect::anything, Duty::write, Transaction::none},
+    {Verb::turn, "turn", Effect::anything, Duty::none, Transaction::none},
+    {Verb::rollback, "rollback", Effect::anything, Duty::none, Transaction::none},
+    {Verb::rewind, "rewind", Effect::anything, Duty::none, Transaction::none},
+    {Verb::seek, "seek", Effect::anything, Duty::none, Transaction::none},
+    {Verb::keep, "keep", Effect::anything, Duty::none, Transaction::none},
+    {Verb::retry, "retry", Effect::anything, Duty::none, Transaction::none},
+    {Verb::ignore, "ignore", Effect::anything, Duty::none, Transaction::none},
+    {Verb::restart, "restart", Effect::anything, Duty::none, Transaction::none},
+    {Verb::exit, "exit", Effect::anything, Duty::none, Transaction::none},
+    {Verb::await_workers, "await_workers", Effect::nothing, Duty::none, Transaction::none},
 });
 
 constexpr VerbTraits traits_of(Verb verb) {

@@ -71,6 +71,10 @@ const VerbSpec* request_verb(protocol::ApiKey key) {
   return &*std::ranges::find(verbs, std::optional(key), &VerbSpec::api);
 }
 
+const VerbSpec* find_control_verb(std::string_view name) {
+  return find_in(control_verbs(), name);
+}
+
 const VerbSpec* find_world_verb(std::string_view name) {
   return find_in(world_verbs(), name);
 }
@@ -101,7 +105,7 @@ std::string_view to_string(ArgumentType type) {
     case topics:
       return "a topic or a list of them";
     case offsets:
-      return "offsets such as {in-0: 10}, or consumed";
+      return "offsets such as {in-0: 10}, or consumed, or previous";
     case brokers:
       return "broker ids such as [2, 3]";
     case settings:

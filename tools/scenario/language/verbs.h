@@ -62,6 +62,8 @@ enum class VerbKind {
   actor,      // something that happens to the actor itself
   world,      // no actor: the clock, the network, the scenario
   processor,  // of an actor that runs a real fencing::Processor
+  local,      // of an actor's memory, or of a table
+  control,    // only inside a worker
 };
 
 // What the actor has to have by an earlier step, unless arguments give it.
@@ -90,6 +92,11 @@ std::span<const VerbSpec> world_verbs();
 std::span<const VerbSpec> operator_verbs();
 // The part of actor_verbs() that drives a real Processor.
 std::span<const VerbSpec> processor_verbs();
+// The part of actor_verbs() that keeps state or moves a worker.
+std::span<const VerbSpec> state_verbs();
+// The verbs that only a worker's callbacks have.
+std::span<const VerbSpec> control_verbs();
+const VerbSpec* find_control_verb(std::string_view name);
 // The verb `request` with that API, as a parsed step has it.
 const VerbSpec* request_verb(protocol::ApiKey key);
 const VerbSpec* find_actor_verb(std::string_view name);

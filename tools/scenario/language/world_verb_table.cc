@@ -145,6 +145,7 @@ constexpr std::array table{
              "name",
              name_arguments,
              {}},
+    rule(Verb::await_workers, "lets the workers run until they are idle", {}),
     rule(Verb::hold, "holds messages of brokers or clients", hold_arguments),
     rule(Verb::hold_reply, "lets requests take effect and holds the response",
          hold_reply_arguments),

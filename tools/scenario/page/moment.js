@@ -215,6 +215,32 @@ Fencepost.moment = (() => {
     });
   }
 
+  /**
+   * What each instance of a worker and each table holds after the first `count` steps.
+   * @param {FpView} view
+   * @param {FpVariant} variant
+   * @param {number} count
+   */
+  function drawMemory(view, variant, count) {
+    const changes = variant.steps.slice(0, count).flatMap(it => Object.entries(it.memory ?? {}));
+    return (
+      changes.length > 0 &&
+      element(
+        'section.memory.card',
+        {},
+        heading(view.level + 2, 'Memory'),
+        element(
+          'dl',
+          {},
+          [...new Map(changes)].map(([name, text]) => [
+            element('dt', {}, name),
+            element('dd', {}, element('code', {}, text)),
+          ]),
+        ),
+      )
+    );
+  }
+
   /** @param {FpView} view @param {FpVariant} variant @param {FpStep} step */
   function drawStep(view, variant, step) {
     const isHidden = Fencepost.predict.isAsked(view, step);
@@ -238,6 +264,7 @@ Fencepost.moment = (() => {
       element(
         'div.pictures',
         {},
+        drawMemory(view, variant, indexAt(variant, step.step) + (isHidden ? 0 : 1)),
         drawCluster(view, variant, phase?.from ?? step.tick, phase?.to ?? end),
         view.variants.length > 1 && properties,
         drawMessages(view, variant, step, isHidden, phase?.event),

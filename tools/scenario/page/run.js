@@ -9,6 +9,7 @@
  *     ended_ms?: number, note?: string, premise?: string, conditions?: string[], remark?: string,
  *     outcome?: string, values?: any, result?: string, harm?: string, ok?: boolean, expected?: string,
  *     actual?: string, predict?: FpQuestion, exchanges?: FpExchange[], timeline: FpEvent[],
+ *     memory?: Record<string, string>,
  *     unseen?: string[], tick: number}} FpStep `tick` is the history's before the step
  * @typedef {{property: string, is_checked: boolean, reason?: string, broken: string | null,
  *     evidence?: string | null, ok: boolean}} FpProperty

@@ -47,13 +47,20 @@ class StepChecker {
     const Scenario names = with_distinct_names(scenario_);
     for (const Step& step : scenario_.steps) {
       if (mistakes_.list().size() > mistakes_max) return;
-      check_topics(step);
+      if (step.in_worker && step.in_worker->is_default) continue;
+      if (step.in_worker) groups_.insert(step.actor);
+      if (!step.arguments.has("table")) check_topics(step);
       check_version(step);
       if (is_cluster_step(*step.verb)) check_cluster_step(names, step, mistakes_);
       check_expected_values(step);
-      check_names(step);
+      if (!step.in_worker) check_names(step);
       if (step.verb->id == Verb::clock_advance) check_time(step, step.arguments.duration("by"));
+      const std::size_t earlier_mistakes = mistakes_.list().size();
       check_actor(step);
+      if (!step.rebound_counter.empty())
+        for (Mistake& it : std::span(mistakes_.list()).subspan(earlier_mistakes))
+          it.text = "the inner 'repeat' sets " + step.rebound_counter +
+                    " again, so give it counter: j; as it is, " + it.text;
     }
     for (const Step& step : scenario_.steps) check_expected_once(step);
     if (!scenario_.explore) return;
@@ -237,7 +244,8 @@ class StepChecker {
 
   void check_consumed(const Step& step) {
     if (step.verb->id == Verb::consume) consumers_.insert(step.actor);
-    const bool needs_records = step.verb->id == Verb::transform || step.arguments.text("offsets");
+    const bool needs_records = step.verb->id == Verb::transform || step.verb->id == Verb::fold ||
+                               step.arguments.text("offsets");
     if (needs_records && !consumers_.contains(step.actor))
       mistakes_.add(step.place,
                     in_quotes(step.actor) +

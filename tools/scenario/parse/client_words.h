@@ -9,6 +9,7 @@ namespace fencepost::scenario {
 
 // The error for a step such as `P.send` or `commitTransaction()`, with the step to write instead.
 // Nothing if the key has a verb, or names no call of a client.
-std::optional<std::string> client_call_error(std::string_view step_key);
+std::optional<std::string> client_call_error(std::string_view step_key,
+                                             std::string_view default_prefix = "ACTOR.");
 
 }  // namespace fencepost::scenario

@@ -118,7 +118,8 @@ class IndentationChecker {
     const bool is_key = starts_line && std::ranges::any_of(open_, [&at](const Block& it) {
                           return !it.is_list && it.column == at.column;
                         });
-    const bool opens_block = starts_line && (open_.empty() || expects_block_);
+    const bool opens_block =
+        starts_line ? open_.empty() || expects_block_ : colon == std::string_view::npos;
     if (!is_step && !is_key && !opens_block) return;
     const bool is_certain = is_step || is_key || colon != std::string_view::npos;
     (is_certain ? punctuation_error_ : suspect_) =

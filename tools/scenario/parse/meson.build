@@ -1,6 +1,7 @@
 scenario_sources += files(
   'check_results.cc',
   'check_steps.cc',
+  'check_workers.cc',
   'client_words.cc',
   'excerpts.cc',
   'indentation.cc',
@@ -11,6 +12,7 @@ scenario_sources += files(
   'parse_snapshots.cc',
   'parse_steps.cc',
   'parse_teaching.cc',
+  'parse_workers.cc',
   'parser.cc',
   'schema.cc',
   'verb_reference.cc',

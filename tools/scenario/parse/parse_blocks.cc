@@ -23,6 +23,7 @@ class BlockParser {
   struct Scope {
     std::vector<std::string> only;
     std::map<std::string, std::int64_t> counters;
+    std::string rebound = {};
   };
 
   BlockParser(Scenario& scenario, Mistakes& mistakes) : scenario_(scenario), mistakes_(mistakes) {}
@@ -45,6 +46,7 @@ class BlockParser {
       mistakes_.check_keys(item, {"steps", "only", "repeat", "counter"}, "a block");
     if (const Node* only = item.find("only")) narrow(scope, *only);
     const std::string counter = counter_of(item);
+    if (repeat != nullptr && scope.counters.contains(counter)) scope.rebound = "$" + counter;
     std::int64_t count = 1;
     if (repeat != nullptr)
       count = mistakes_.integer_of(*repeat, "repeat", 1, flattened_steps_max).value_or(1);
@@ -86,11 +88,15 @@ class BlockParser {
   }
 
   void add_step(Node node, const Scope& scope) {
+    const bool has_rebound = std::ranges::any_of(node.entries, [&scope](const Node::Entry& it) {
+      return it.key.find(scope.rebound) != std::string::npos;
+    });
     fill_in(node, scope);
     for (const std::string& name : scope.only) bytes_ += sizeof(std::string) + name.size();
     if (std::optional<Step> step = parse_step(node, scenario_, mistakes_, saved_)) {
       for (const Node::Entry& entry : step->saves.entries) saved_.insert(entry.key);
       step->only = scope.only;
+      if (has_rebound) step->rebound_counter = scope.rebound;
       parse_teaching_keys(node, scenario_, *step, mistakes_);
       if (step->verb->id == Verb::relay)
         std::ranges::move(expand_relay(*step), std::back_inserter(scenario_.steps));

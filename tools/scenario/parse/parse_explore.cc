@@ -27,6 +27,10 @@ class ExploreParser {
     parse_count("crashes", bounds_.crashes);
     parse_count("actor_crashes", bounds_.actor_crashes);
     if (const Node* actors = node_.find("crashing_actors")) parse_crashing_actors(*actors);
+    parse_count("stalls", bounds_.stalls);
+    parse_count("stops", bounds_.stops);
+    parse_count("rebalances", bounds_.rebalances);
+    if (node_.find("faults") != nullptr) parse_count("faults", bounds_.faults.emplace());
     parse_count("held", bounds_.held);
     parse_count("held_markers", bounds_.held_markers);
     parse_count("lost_replies", bounds_.lost_replies);
@@ -132,8 +136,9 @@ class ExploreParser {
 }  // namespace
 
 std::vector<std::string> explore_keys() {
-  return {"crashes", "crash_at", "unsynced", "held",          "held_markers",   "lost_replies",
-          "clock",   "steps",    "breaks",   "actor_crashes", "crashing_actors"};
+  return {"crashes",         "crash_at", "unsynced", "held",       "held_markers",
+          "lost_replies",    "clock",    "steps",    "breaks",     "actor_crashes",
+          "crashing_actors", "stalls",   "stops",    "rebalances", "faults"};
 }
 
 void check_crashing_actors(const Scenario& scenario, Mistakes& mistakes) {
@@ -141,6 +146,8 @@ void check_crashing_actors(const Scenario& scenario, Mistakes& mistakes) {
   std::set<std::string> actors;
   for (const Step& step : scenario.steps)
     if (!step.actor.empty()) actors.insert(step.actor);
+  for (const Variant& variant : scenario.variants)
+    for (const Worker& it : variant.workers) actors.insert(it.name);
   for (const std::string& name : scenario.explore->crashing_actors)
     if (!actors.contains(name))
       mistakes.add(scenario.explore->place, "no actor " + in_quotes(name) +

@@ -46,6 +46,7 @@ class HeaderParser {
       for (const Variant& variant : scenario_.variants) check_cluster(variant);
     if (const Node* node = root_.find("always")) scenario_.always = parse_properties(*node);
     if (const Node* node = root_.find("finally")) scenario_.finally = parse_properties(*node);
+    parse_workers(root_, scenario_, mistakes_);
     if (const Node* node = root_.find("expect")) parse_broken(*node);
     if (const Node* node = root_.find("explore"))
       scenario_.explore = parse_explore(*node, scenario_, mistakes_);
@@ -357,15 +358,16 @@ class HeaderParser {
 }  // namespace
 
 std::vector<std::string> scenario_keys() {
-  return {"title",  "question",  "look",     "topics",   "brokers",       "as_version",
-          "defect", "settings",  "seed",     "variants", "always",        "finally",
-          "expect", "explore",   "steps",    "relay",    "predict_title", "features",
-          "needs",  "guarantee", "snapshots"};
+  return {"title",  "question",  "look",      "topics",   "brokers",       "as_version",
+          "defect", "settings",  "seed",      "variants", "always",        "finally",
+          "expect", "explore",   "steps",     "relay",    "predict_title", "features",
+          "needs",  "guarantee", "snapshots", "workers",  "tables",        "except"};
 }
 
 std::vector<std::string> variant_keys() {
   return {"name",     "as_version", "brokers",  "defect", "fence",
-          "settings", "premise",    "features", "needs",  "transaction_protocol"};
+          "settings", "premise",    "features", "needs",  "transaction_protocol",
+          "workers"};
 }
 
 void parse_header(const Node& root, Scenario& scenario, Mistakes& mistakes) {

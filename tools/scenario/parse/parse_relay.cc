@@ -41,7 +41,7 @@ std::map<std::string, Relay> flows_of_actors(const Scenario& scenario) {
       for (const TopicPartition& it : arguments.partitions("from")) flow.from.insert(it.topic);
     for (const auto& [partition, offset] : arguments.offsets("offsets"))
       flow.from.insert(partition.topic);
-    if (step.verb->api == ApiKey::produce)
+    if (step.verb->api == ApiKey::produce && step.verb->id != Verb::snapshot)
       for (const TopicPartition& it : arguments.partitions("to")) flow.to.insert(it.topic);
     if (const auto group = arguments.text("group")) flow.groups.insert(*group);
     if (const auto suffix = arguments.text("append")) flow.suffixes.insert(*suffix);
@@ -124,8 +124,9 @@ Relay parse_relay(const Node& node, const Scenario& scenario, Mistakes& mistakes
 void check_relay_properties(const Scenario& scenario, Mistakes& mistakes) {
   for (const auto* list : {&scenario.always, &scenario.finally})
     for (const NamedProperty& it : *list) {
-      const bool is_progress =
-          it.name == "every_input_is_output" || it.name == "some_transaction_commits";
+      const bool is_progress = it.name == "every_input_is_output" ||
+                               it.name == "every_input_is_folded" || it.name == progress_property ||
+                               it.name == "some_transaction_commits";
       if (is_progress && list == &scenario.always)
         mistakes.add(it.place, in_quotes(it.name) + " holds only at the end; put it in 'finally'");
       if (looks_at_relays(it.name) && scenario.relays.empty() && mistakes.empty())
@@ -145,6 +146,7 @@ std::vector<Step> expand_relay(const Step& relay) {
   Step plain;
   plain.place = relay.place;
   plain.actor = relay.actor;
+  plain.rebound_counter = relay.rebound_counter;
   plain.only = relay.only;
   plain.retry = relay.retry;
   plain.uses = relay.uses;

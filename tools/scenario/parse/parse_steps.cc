@@ -41,6 +41,16 @@ bool takes_saved_value(const VerbSpec& verb, const ArgumentSpec& spec) {
          spec.name != "point" && verb.effect != Effect::waiting_step;
 }
 
+std::string unknown_worker_verb(const std::string& key) {
+  if (const std::size_t dot = key.find('.');
+      dot != std::string::npos && find_world_verb(key) == nullptr)
+    return "a worker's step names no actor; write " + key.substr(dot + 1) + ": ...";
+  if (auto error = client_call_error(key, "")) return *error;
+  std::vector<std::string> names = verb_names(false);
+  for (const VerbSpec& it : control_verbs()) names.emplace_back(it.name);
+  return "a worker has no verb " + in_quotes(key) + key_suggestion(key, names);
+}
+
 class StepParser {
  public:
   StepParser(const Node& node, const Scenario& scenario, Mistakes& mistakes)
@@ -61,6 +71,21 @@ class StepParser {
     for (const Node::Entry& option : node_.entries)
       if (&option != entry) parse_option(option);
     check_hold();
+    return std::move(step_);
+  }
+
+  std::optional<Step> parse_for(const std::string& instance) {
+    const Node::Entry& entry = node_.entries.front();
+    step_.place = entry.place;
+    step_.actor = instance;
+    step_.verb = find_control_verb(entry.key);
+    if (step_.verb == nullptr) step_.verb = find_actor_verb(entry.key);
+    if (step_.verb == nullptr) {
+      mistakes_.add(entry.place, unknown_worker_verb(entry.key));
+      return std::nullopt;
+    }
+    parse_arguments(entry.value);
+    if (const Node* note = node_.find("note")) step_.note = note->text;
     return std::move(step_);
   }
 
@@ -238,7 +263,7 @@ class StepParser {
   void check_hold() {
     const bool is_faulty = step_.hold || step_.lose_reply;
     const bool is_sent = step_.verb->kind == VerbKind::wire || step_.verb->id == Verb::relay;
-    if (is_faulty && !is_sent)
+    if (is_faulty && !is_sent && step_.verb->id != Verb::turn)
       mistakes_.add(step_.place,
                     "only a step that sends one Kafka request can be held or lose its reply");
     if (step_.hold && step_.lose_reply)
@@ -324,6 +349,11 @@ void check_variant_name(Place place, const std::string& name, const Scenario& sc
 std::optional<Step> parse_step(const Node& node, const Scenario& scenario, Mistakes& mistakes,
                                const std::set<std::string>& saved) {
   return StepParser(node, scenario, mistakes).parse(saved);
+}
+
+std::optional<Step> parse_worker_step(const Node& node, const std::string& instance,
+                                      const Scenario& scenario, Mistakes& mistakes) {
+  return StepParser(node, scenario, mistakes).parse_for(instance);
 }
 
 }  // namespace fencepost::scenario

@@ -41,10 +41,14 @@ ParsedScenario parse_scenario_tree(const std::string& file, const Node& root,
     mistakes.add(root.place, "a scenario is a map with title, topics and steps");
   } else {
     parse_header(root, parsed.scenario, mistakes);
+    const auto worker_steps = std::ssize(parsed.scenario.steps);
     name_outdented_keys(root, mistakes);
     const Node* steps = root.find("steps");
     if (steps == nullptr) mistakes.add(root.place, "a scenario needs 'steps'");
     if (steps != nullptr) parse_steps(*steps, parsed.scenario, mistakes);
+    std::vector<Step>& list = parsed.scenario.steps;
+    std::rotate(list.begin(), list.begin() + worker_steps, list.end());
+    check_workers(parsed.scenario, mistakes);
     check_steps(parsed.scenario, mistakes);
     infer_coordinator_types(parsed.scenario);
     parse_relays(root, parsed.scenario, mistakes);
@@ -74,8 +78,8 @@ std::string to_string(const std::string& file, const Mistake& mistake) {
 }
 
 std::vector<std::string> local_outcome_names() {
-  return {"NONE",    "UNKNOWN_OUTCOME", "REFUSED_LOCALLY", "REFUSED",
-          "STALLED", "CANNOT_CONNECT",  "FALLEN_OVER",     "TRUNCATED"};
+  return {"NONE",           "UNKNOWN_OUTCOME", "REFUSED_LOCALLY", "REFUSED", "STALLED",
+          "CANNOT_CONNECT", "FALLEN_OVER",     "TRUNCATED",       "CONFLICT"};
 }
 
 }  // namespace fencepost::scenario

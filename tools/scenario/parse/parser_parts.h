@@ -26,6 +26,13 @@ void parse_steps(const Node& list, Scenario& scenario, Mistakes& mistakes);
 // the names that earlier steps save.
 std::optional<Step> parse_step(const Node& node, const Scenario& scenario, Mistakes& mistakes,
                                const std::set<std::string>& saved = {});
+// The same for a step in a callback of a worker, which names no actor.
+std::optional<Step> parse_worker_step(const Node& node, const std::string& instance,
+                                      const Scenario& scenario, Mistakes& mistakes);
+// The keys `tables`, `workers` and `except`. It adds the workers' steps and properties.
+void parse_workers(const Node& root, Scenario& scenario, Mistakes& mistakes);
+// Where the verbs of workers may stand, and how the script may name their instances.
+void check_workers(const Scenario& scenario, Mistakes& mistakes);
 // What `step` expects and saves, against the results of `answering`, which it is or awaits.
 void check_results(const Step& step, const Step& answering, Mistakes& mistakes);
 // Reports an expectation for a variant in which its step does not run.

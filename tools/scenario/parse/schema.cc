@@ -64,7 +64,7 @@ Json argument_schema(const ArgumentSpec& spec) {
       return one_or_list(text);
     case ArgumentType::offsets:
       return {{"type", Json::array({"object", "string"})},
-              {"pattern", "^consumed$"},
+              {"pattern", "^(consumed|previous)$"},
               {"additionalProperties", number}};
     case ArgumentType::brokers:
       return one_or_list({{"type", "integer"}});
@@ -178,11 +178,37 @@ Json guarantee_schema() {
                     {"additionalProperties", false}});
 }
 
+Json workers_schema() {
+  const Json text = {{"type", "string"}};
+  Json verbs = {
+      {"when", {{"enum", {"first", "later"}}}}, {"only", one_or_list(text)}, {"note", text}};
+  for (const VerbSpec& verb : actor_verbs())
+    if (verb.duty != Duty::none || verb.effect == Effect::reads)
+      verbs[std::string(verb.name)] = verb_schema(verb);
+  for (const VerbSpec& verb : control_verbs()) verbs[std::string(verb.name)] = verb_schema(verb);
+  const Json step = {{"type", Json::array({"object", "string", "null"})},
+                     {"properties", verbs},
+                     {"additionalProperties", false}};
+  const Json input = {{"type", Json::array({"object", "null"})}};
+  Json keys = {{"instances", {{"type", "integer"}, {"minimum", 1}}},
+               {"join", described("the arguments of the verb join", input)},
+               {"assign", described("group and topics, for a worker that joins no group", input)}};
+  for (const std::string_view name : callback_names)
+    keys[std::string(name)] = one_or_list({{"$ref", "#/properties/workers/definitions/step"}});
+  const Json worker = {{"type", Json::array({"object", "null"})},
+                       {"properties", keys},
+                       {"additionalProperties", false}};
+  return described(
+      "applications with callbacks and a loop, by name",
+      {{"type", "object"}, {"definitions", {{"step", step}}}, {"additionalProperties", worker}});
+}
+
 Json variant_schema() {
   return {{"type", "object"},
           {"properties",
            {{"name", {{"type", "string"}}},
             {"premise", {{"type", "string"}}},
+            {"workers", {{"$ref", "#/properties/workers"}}},
             {"as_version", era_schema()},
             {"defect", defect_schema()},
             {"brokers", {{"type", "integer"}, {"minimum", 1}}},
@@ -231,6 +257,10 @@ Json explore_schema() {
                              one_or_list({{"enum", {"cut_points", "between_steps"}}}))},
       {"unsynced", described("what becomes of what was not synced to disk; default kept",
                              one_or_list({{"enum", {"kept", "lost"}}}))},
+      {"stalls", described("how often a worker may stall until its group evicts it", count)},
+      {"stops", described("how often a worker may shut down cleanly and start again", count)},
+      {"rebalances", described("how many joins of scripted actors let the others move", count)},
+      {"faults", described("how many faults of all kinds one schedule may have", count)},
       {"held", described("how many requests may be late, or never arrive", count)},
       {"held_markers", described("how many WriteTxnMarkers requests may be late", count)},
       {"lost_replies", described("how many answers may be lost after they took effect", count)},
@@ -270,6 +300,9 @@ std::string scenario_schema() {
                          {"variants", {{"type", "array"}, {"items", variant_schema()}}},
                          {"always", properties_list},
                          {"finally", properties_list},
+                         {"except", properties_list},
+                         {"tables", one_or_list(text)},
+                         {"workers", workers_schema()},
                          {"expect", {{"type", "object"}}},
                          {"explore", explore_schema()},
                          {"steps", {{"type", "array"}, {"items", step_schema()}}}}},

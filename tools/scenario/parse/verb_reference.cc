@@ -45,9 +45,11 @@ std::vector<std::string> common_argument_rows(std::span<const VerbSpec> verbs) {
 
 std::string verb_section(const VerbSpec& verb, const std::vector<std::string>& common_rows,
                          std::string_view common_anchor) {
-  std::string text =
-      fmt::format("\n### {}{}\n\n`{}`: {}.\n", verb.kind == VerbKind::world ? "" : "ACTOR.",
-                  verb.name, verb.name, verb.meaning);
+  std::string text = fmt::format("\n### {}{}\n\n`{}`: {}.\n",
+                                 verb.kind == VerbKind::world     ? ""
+                                 : verb.kind == VerbKind::control ? "In a worker: "
+                                                                  : "ACTOR.",
+                                 verb.name, verb.name, verb.meaning);
   std::string own_rows;
   std::vector<std::string_view> common_names;
   for (const ArgumentSpec& spec : verb.arguments) {
@@ -93,6 +95,8 @@ what the actor has from its earlier steps. `expect` and `require` can name any *
 )";
   text += verb_chapter("Verbs of actors", "verbs-of-actors", actor_verbs());
   text += verb_chapter("Verbs without an actor", "verbs-without-an-actor", world_verbs());
+  text += "\n## Verbs of workers\n\nThese stand only in the callbacks of a [worker](WORKERS.md).\n";
+  for (const VerbSpec& verb : control_verbs()) text += verb_section(verb, {}, "");
   return text;
 }
 

@@ -19,4 +19,18 @@ const Gap* ClusterView::gap_in(const std::string& topic, int index) const {
   return nullptr;
 }
 
+const minibroker::PartitionState* ClusterView::log_or_table(const TopicPartition& name) const {
+  for (const minibroker::PartitionState& it : partitions)
+    if (it.index == name.partition && it.topic == name.topic) return is_served(it) ? &it : nullptr;
+  if (tables != nullptr)
+    for (const minibroker::PartitionState& it : *tables)
+      if (it.index == name.partition && it.topic == name.topic) return &it;
+  return nullptr;
+}
+
+const minibroker::GroupState* ClusterView::group(const std::string& id) const {
+  const auto at = std::ranges::find(groups, id, &minibroker::GroupState::group_id);
+  return at == groups.end() ? nullptr : &*at;
+}
+
 }  // namespace fencepost::scenario

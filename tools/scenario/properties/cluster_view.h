@@ -2,6 +2,7 @@
 // through requests; both are in ../view. Names are those of the scenario file.
 #pragma once
 
+#include <memory>
 #include <span>
 #include <string>
 #include <vector>
@@ -48,11 +49,22 @@ struct ClusterView {
   // The longest replica of each partition of a relay that has no leader.
   std::vector<minibroker::PartitionState> offline_logs = {};
 
+  // The tables beside the cluster, with one batch for each write. Null before the first write.
+  std::shared_ptr<const std::vector<minibroker::PartitionState>> tables = {};
+
+  // These return nullptr for what is missing or hidden.
+  [[nodiscard]] const minibroker::PartitionState* log_or_table(const TopicPartition& name) const;
+  [[nodiscard]] const minibroker::GroupState* group(const std::string& id) const;
   // Whether its offsets mean anything. A dead leader's do not, if another replica can take over.
   [[nodiscard]] bool is_served(const minibroker::PartitionState& partition) const;
   // Whether a batch that it lacks is really not in the log.
   [[nodiscard]] bool is_whole(const minibroker::PartitionState& partition) const;
   [[nodiscard]] const Gap* gap_in(const std::string& topic, int index) const;
 };
+
+// Whether it is open, or its markers are still being written.
+inline bool is_unfinished(const minibroker::TransactionState& it) {
+  return it.state == "Ongoing" || it.state.starts_with("Prepare");
+}
 
 }  // namespace fencepost::scenario

@@ -15,7 +15,7 @@ std::map<std::string, std::string> unended_transactions(const StepFacts& facts) 
   std::map<std::string, std::string> ids;
   std::set<std::string> open;
   for (const Step& step : facts.scenario.steps) {
-    if (step.actor.empty() || !step.runs_in(facts.variant)) continue;
+    if (step.actor.empty() || step.in_worker || !step.runs_in(facts.variant)) continue;
     if (const auto id = step.arguments.text("transactional_id")) ids[step.actor] = *id;
     if (step.verb->transaction == Transaction::adds)
       open.insert(step.actor);

@@ -30,6 +30,10 @@ struct Evidence {
   bool is_bypassed = false;
 };
 
+inline constexpr const char* ran_out_text =
+    "in some schedules the script ends before it has handled all input; write it as a worker, "
+    "which loops and restarts";
+
 // "3 snapshots"
 std::string counted_text(const CountedNoun& noun);
 // "3 snapshots of 1 key"

@@ -55,7 +55,7 @@ std::string offset_past_the_end_text(const StepFacts& facts) {
 
 class RelayProperty : public PropertyOf<RelayProperty> {
  public:
-  using Check = std::optional<std::string> (*)(const RelayLedger&);
+  using Check = std::optional<std::string> (*)(const RelayLedger&, bool has_run_out);
   explicit RelayProperty(Check check) : check_(check) {}
 
   void observe(const StepFacts& facts) override {
@@ -63,13 +63,15 @@ class RelayProperty : public PropertyOf<RelayProperty> {
       for (const Relay* relay : relays_of_variant(facts)) ledgers_.emplace_back(*relay);
       unused_group_ = unused_group_text(facts.scenario);
     }
+    has_run_out_ = facts.deeds.have_scripts_run_out;
     past_the_end_ = offset_past_the_end_text(facts);
     for (RelayLedger& ledger : ledgers_) ledger.observe(facts);
   }
 
   [[nodiscard]] std::optional<std::string> broken() const override {
     for (const RelayLedger& ledger : ledgers_)
-      if (std::optional<std::string> why = check_(ledger); why && !ledger.trimmed()) return why;
+      if (std::optional<std::string> why = check_(ledger, has_run_out_); why && !ledger.trimmed())
+        return why;
     return std::nullopt;
   }
 
@@ -82,6 +84,7 @@ class RelayProperty : public PropertyOf<RelayProperty> {
     for (const RelayLedger& ledger : ledgers_) {
       evidence.judged.count += ledger.outputs();
       evidence.of.count += ledger.inputs();
+      if (has_run_out_ && check_(ledger, false) && !broken()) evidence.unreadable = ran_out_text;
       if (ledger.trimmed())
         evidence.unreadable = "records of " + to_string(*ledger.trimmed()) +
                               " were deleted or compacted; keep all records of a relay's topics";
@@ -95,6 +98,7 @@ class RelayProperty : public PropertyOf<RelayProperty> {
 
  private:
   Check check_;
+  bool has_run_out_ = false;
   std::string unused_group_, past_the_end_;
   std::vector<RelayLedger> ledgers_;
 };
@@ -102,7 +106,7 @@ class RelayProperty : public PropertyOf<RelayProperty> {
 }  // namespace
 
 std::unique_ptr<Property> make_each_input_is_output_once() {
-  return std::make_unique<RelayProperty>([](const RelayLedger& ledger) {
+  return std::make_unique<RelayProperty>([](const RelayLedger& ledger, bool) {
     const std::optional<std::string> surplus = ledger.surplus();
     return surplus ? surplus : ledger.skipped();
   });
@@ -110,7 +114,7 @@ std::unique_ptr<Property> make_each_input_is_output_once() {
 
 std::unique_ptr<Property> make_every_input_is_output() {
   return std::make_unique<RelayProperty>(
-      [](const RelayLedger& ledger) { return ledger.missing(); });
+      [](const RelayLedger& ledger, bool has_run_out) { return ledger.missing(has_run_out); });
 }
 
 }  // namespace fencepost::scenario

@@ -8,6 +8,8 @@ scenario_sources += files(
   'everything_is_decided.cc',
   'evidence.cc',
   'exactly_once.cc',
+  'fold_ledger.cc',
+  'folded_input.cc',
   'last_stable_offset_never_moves_back.cc',
   'last_stable_offset_waits_for_open_transactions.cc',
   'log_cursor.cc',
@@ -22,5 +24,7 @@ scenario_sources += files(
   'relay_ledger.cc',
   'snapshot_stores.cc',
   'snapshots.cc',
+  'snapshots_build_on_recovery.cc',
   'some_transaction_commits.cc',
+  'workers_make_progress.cc',
 )

@@ -43,6 +43,14 @@ constexpr std::array makers{
     PropertyMaker{"every_input_is_output", make_every_input_is_output, PropertyScope::relays},
     PropertyMaker{"some_transaction_commits", make_some_transaction_commits,
                   PropertyScope::logs_and_offsets},
+    PropertyMaker{"snapshots_build_on_recovery", make_snapshots_build_on_recovery,
+                  PropertyScope::snapshots},
+    PropertyMaker{"snapshots_fold_their_input", make_snapshots_fold_their_input,
+                  PropertyScope::logs_and_offsets},
+    PropertyMaker{"every_input_is_folded", make_every_input_is_folded,
+                  PropertyScope::logs_and_offsets},
+    PropertyMaker{"workers_make_progress", make_workers_make_progress,
+                  PropertyScope::logs_and_offsets},
 };
 
 const PropertyMaker* find_maker(const std::string& name) {

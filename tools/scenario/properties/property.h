@@ -62,6 +62,13 @@ struct RefusalFact {
   std::string error;
 };
 
+// How the workers ended after the last step and fault.
+struct WorkersEnd {
+  enum class Kind { idle, stuck, unknown };
+  Kind kind = Kind::idle;
+  std::string reason = {};
+};
+
 // What actors did, since the last look.
 struct Deeds {
   std::vector<ReadFact> reads;
@@ -69,6 +76,9 @@ struct Deeds {
   std::vector<EndFact> ends;
   std::vector<RefusalFact> refusals;
   int member_commits = 0;  // offset commits of group members, accepted or refused
+  std::optional<WorkersEnd> workers_end = {};
+  // At the end of a schedule: the scripts stopped where an application would have gone on.
+  bool have_scripts_run_out = false;
 
   // Appends what the other has, which has nothing then.
   void take(Deeds& other);
@@ -130,6 +140,10 @@ std::unique_ptr<Property> make_committed_offsets_never_lead_snapshots();
 std::unique_ptr<Property> make_each_input_is_output_once();
 std::unique_ptr<Property> make_every_input_is_output();
 std::unique_ptr<Property> make_some_transaction_commits();
+std::unique_ptr<Property> make_snapshots_fold_their_input();
+std::unique_ptr<Property> make_every_input_is_folded();
+std::unique_ptr<Property> make_snapshots_build_on_recovery();
+std::unique_ptr<Property> make_workers_make_progress();
 
 // A new one of that name, which has to exist.
 std::unique_ptr<Property> make_property(const std::string& name);

@@ -144,7 +144,7 @@ std::optional<std::string> RelayLedger::skipped() const {
          occurrences(counts.written, relay_->to);
 }
 
-std::optional<std::string> RelayLedger::missing() const {
+std::optional<std::string> RelayLedger::missing(bool only_consumed) const {
   // By key: the readable outputs that are not extra copies of one input.
   std::map<std::string, int> outputs;
   for (const auto& [entry, counts] : counts_) {
@@ -153,7 +153,7 @@ std::optional<std::string> RelayLedger::missing() const {
   }
   for (const auto& [key, readable] : outputs) {
     const int inputs = counts_.at(key).inputs;
-    if (readable < inputs)
+    if (readable < (only_consumed ? counts_.at(key).consumed : inputs))
       return ledger_entry_text(key) + " is " + occurrences(inputs, relay_->from) +
              ", but read_committed consumers find it " + occurrences(readable, relay_->to);
   }

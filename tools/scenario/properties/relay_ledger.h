@@ -19,8 +19,9 @@ class RelayLedger {
   // An input below the committed offset whose output is neither committed nor in an open
   // transaction.
   [[nodiscard]] std::optional<std::string> skipped() const;
-  // An input without an output that read_committed consumers can read.
-  [[nodiscard]] std::optional<std::string> missing() const;
+  // An input without an output that read_committed consumers can read. With `only_consumed`, it has
+  // to lie below the committed offset.
+  [[nodiscard]] std::optional<std::string> missing(bool only_consumed = false) const;
   [[nodiscard]] int inputs() const { return inputs_; }
   // Also those that were aborted.
   [[nodiscard]] int outputs() const { return outputs_; }

@@ -45,7 +45,7 @@ void SnapshotRole::take(const Step& step) {
   group = arguments.text("group").value_or(group);
   if (step.verb->api == ApiKey::produce)
     for (const TopicPartition& it : arguments.partitions("to"))
-      written[it.topic] |= writes_position(step.written);
+      written[it.topic] |= verb == Verb::snapshot || writes_position(step.written);
   if (verb == Verb::start) {
     written[arguments.text("snapshots").value_or("")] = true;
     committed.emplace(group, arguments.text("input").value_or(""));

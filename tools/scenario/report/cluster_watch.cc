@@ -33,6 +33,11 @@ ClusterView ClusterWatch::view_for(const Scenario& scenario) const {
   return direct_view(cluster_, scenario, tracker_.state().partitions);
 }
 
+ClusterView ClusterWatch::peek(const Scenario& scenario) {
+  peeked_ = cluster_.partitions();
+  return direct_view(cluster_, scenario, peeked_);
+}
+
 void ClusterWatch::describe(StepReport& step, bool /*is_busy*/) {
   step.changes = tracker_.update(cluster_);
   step.state = lines_.lines_for(*step.changes);
@@ -48,6 +53,9 @@ void ClusterWatch::describe(StepReport& step, bool /*is_busy*/) {
 void ClusterWatch::add_actor_faults(const StepReport& step) {
   if (step.step->lose_reply)
     to_lose_.emplace("client:" + step.step->actor, to_string(*step.step->verb->api));
+  for (const Exchange& it : step.exchanges)
+    if (it.is_answer_lost && step.step->in_worker)
+      to_lose_.emplace("client:" + it.actor, to_string(it.key));
   for (TimelineEvent& it : events_)
     if (it.kind == TimelineEvent::Kind::response && to_lose_.erase({it.to, it.label}) != 0)
       it.fate = "lost";

@@ -23,6 +23,7 @@ class ClusterWatch : public Watch {
   // Fills in the changes, state lines and timeline since the previous call.
   void describe(StepReport& step, bool is_busy) override;
   [[nodiscard]] ClusterView view_for(const Scenario& scenario) const override;
+  ClusterView peek(const Scenario& scenario) override;
 
  private:
   void add(TimelineEvent event);
@@ -30,6 +31,7 @@ class ClusterWatch : public Watch {
 
   minibroker::Cluster& cluster_;
   StateTracker tracker_;
+  std::vector<minibroker::PartitionState> peeked_;
   StateLines lines_;
   std::optional<TimelineRecorder> recorder_;
   std::vector<TimelineEvent> events_;

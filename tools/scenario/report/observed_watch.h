@@ -26,6 +26,10 @@ class ObservedWatch : public Watch {
   void describe(StepReport& step, bool is_busy) override;
   [[nodiscard]] ClusterView view_for(const Scenario&) const override { return view(); }
   [[nodiscard]] const ClusterView& view() const { return observer_.view(); }
+  ClusterView peek(const Scenario&) override {
+    observer_.look(links_, false);
+    return view();
+  }
 
  private:
   void add_broker_events(std::vector<TimelineEvent>& events);

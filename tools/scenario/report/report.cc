@@ -217,6 +217,8 @@ void Report::step(const StepReport& step) {
   if (!written.premise.empty()) line(Style::plain, labelled("given", written.premise));
   outcome_lines(step);
   if (!written.note.empty()) line(Style::plain, fmt::format("{}# {}", indent, written.note));
+  for (const auto& [name, text] : step.memory)
+    line(Style::plain, labelled("memory", name + ": " + text));
   cluster_lines(step);
   exchange_lines(step);
   if (has_objects()) step_objects(step);

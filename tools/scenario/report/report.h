@@ -40,6 +40,8 @@ struct StepReport {
   // Only on a real cluster: what the observer could not see, and why.
   std::optional<std::vector<std::string>> unseen = {};
   std::optional<Mismatch> known_bug = {};  // in place of `mismatch`, if the file knows the result
+  // Of instances and tables, by name, where it has changed.
+  std::map<std::string, std::string> memory = {};
 };
 
 struct PropertyReport {

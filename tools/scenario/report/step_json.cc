@@ -58,6 +58,7 @@ void add_step_fields(const StepReport& step, const std::string& variant, Json& j
   json["values"] = step.answer ? json_value(step.answer->values) : Json(nullptr);
   json["writes"] = std::move(writes);
   json["state"] = step.state;
+  if (!step.memory.empty()) json["memory"] = step.memory;
   if (step.unseen) json["unseen"] = *step.unseen;
   json["ok"] = !step.mismatch.has_value();
   if (step.answer) json["result"] = result_text(*step.answer);
@@ -78,7 +79,8 @@ void add_page_fields(const StepReport& step, const std::string& variant, Json& j
   if (!written.premise.empty()) json["premise"] = written.premise;
   if (written.hold) json["conditions"].push_back("request held as " + *written.hold);
   if (written.lose_reply) json["conditions"].push_back("response lost");
-  if (written.as) json["conditions"].push_back("in the background as " + *written.as);
+  if (written.as && !written.in_worker)
+    json["conditions"].push_back("in the background as " + *written.as);
   if (written.retry == false) json["conditions"].push_back("no retry");
   if (!written.predict || step.mismatch) return;
   json["predict"] = {{"question", written.predict->question},

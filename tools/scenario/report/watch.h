@@ -16,6 +16,8 @@ class Watch {
   // Looks at the cluster, and fills in what changed. The flag says that steps run in the
   // background.
   virtual void describe(StepReport&, bool) {}
+  // Looks again, and leaves the changes for the next describe().
+  virtual ClusterView peek(const Scenario&) { return {}; }
   // The cluster as of the last describe().
   [[nodiscard]] virtual ClusterView view_for(const Scenario&) const { return {}; }
 };

@@ -27,6 +27,9 @@ std::optional<std::string> excessive_wait(const Scenario& scenario, const Varian
   const auto in_seconds = [](Duration it) { return std::chrono::duration<double>(it).count(); };
   std::optional<std::string> reason;
   Duration longest = wait_max;
+  if (!variant.workers.empty() && time_to_decide(scenario) > wait_max)
+    reason = fmt::format("a worker may wait {}s for a transaction, and --max-wait is {}s",
+                         in_seconds(time_to_decide(scenario)), in_seconds(wait_max));
   for (const Step& step : scenario.steps) {
     if (step.verb->kind != VerbKind::world || !step.runs_in(variant.name)) continue;
     const Duration wait = step.arguments.duration(step.verb->id == Verb::slow ? "latency" : "by")

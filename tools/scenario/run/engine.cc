@@ -8,6 +8,7 @@
 #include "tools/scenario/language/saved_values.h"
 #include "tools/scenario/parse/parser_parts.h"
 #include "tools/scenario/run/cluster_kind.h"
+#include "tools/scenario/run/run_workers.h"
 #include "tools/scenario/run/world_choice.h"
 #include "tools/scenario/stage/stepper.h"
 #include "tools/scenario/verdict/run_properties.h"
@@ -42,6 +43,8 @@ class VariantRun {
   void run(PropertyVerdicts& verdicts) {
     report_.begin(scenario_, variant_, opened_.description, cluster_.replay_command());
     for (const std::string& line : cluster_.notes()) report_.note(line);
+    if (!scenario_.tables.empty())
+      report_.note("the tables live in this process, and not in the cluster");
     play();
     for (const PropertyReport& it : properties_.reports(verdicts, ending_)) report_.property(it);
     report_.end(cluster_.digest(stage_), elapsed());
@@ -49,7 +52,7 @@ class VariantRun {
 
   const RunProperties& play() {
     if (prepare()) run_steps();
-    if (ending_ == RunProperties::Ending::complete) await_timeouts();
+    if (ending_ == RunProperties::Ending::complete && !has_workers()) await_timeouts();
     return properties_;
   }
 
@@ -59,6 +62,8 @@ class VariantRun {
   Duration elapsed() { return world().clock().now() - start_; }
 
   World& world() { return stage_.world(); }
+
+  bool has_workers() const { return !variant_.workers.empty(); }
 
   void cut_short(const std::string& reason) {
     ending_ = RunProperties::Ending::skipped;
@@ -76,16 +81,23 @@ class VariantRun {
       report_.failure(setup.reason);
     if (setup.kind != TopicSetup::Kind::ready) return false;
     world().settle();
-    watch_ = cluster_.watch(stage_, report_, !properties_.empty());
+    watch_ = cluster_.watch(stage_, report_, !properties_.empty() || has_workers());
+    workers_.emplace(RunWorkers::Engine{scenario_, stepper_, *watch_,
+                                        [this](StepReport& report, StepRun* run) {
+                                          finish_worker_step(report, run);
+                                        },
+                                        [this] { return !properties_.has_broken_invariant(); }},
+                     variant_);
+    stepper_.pass_time = [this](Duration it) { workers_->pass_time(it); };
     if (options_.after_step) options_.after_step(stage_, 0);
     return true;
   }
 
   void run_steps() {
-    int number = 0;
     std::optional<Scenario> names;
     for (const Step& written : scenario_.steps) {
-      ++number;
+      if (written.in_worker) break;
+      ++number_;
       if (!written.runs_in(variant_.name)) continue;
       if (!written.uses.empty()) {
         if (!names) names = with_distinct_names(scenario_);
@@ -94,10 +106,17 @@ class VariantRun {
         filled_steps_.push_back(std::move(*filled));
       }
       const Step& step = written.uses.empty() ? written : filled_steps_.back();
+      if (step.verb->id == Verb::turn || step.verb->id == Verb::await_workers) {
+        --number_;  // the steps of the workers take its place
+        const std::string failure = workers_->run_step(step);
+        if (!failure.empty()) return report_.failure(failure, step.place.line);
+        if (!check_cluster() || !properties_.may_go_on()) return;
+        continue;
+      }
       if (written_outcome(step) != nullptr) unchecked_.push_back(&step);
       StepReport report;
       report.step = &step;
-      report.number = number;
+      report.number = number_;
       report.started = elapsed();
       const bool may_go_on = run_step(step, report);
       excuse_mismatch(report);
@@ -110,7 +129,29 @@ class VariantRun {
         return report_.failure("the steps after this one did not run");
       if (!properties_.may_go_on()) return;
     }
+    if (has_workers() && !finish_workers()) return;
     if (!stepper_.has_background_step()) ending_ = RunProperties::Ending::complete;
+    report_loose_ends();
+  }
+
+  // False if they have not come to an end that the properties can judge.
+  bool finish_workers() {
+    const WorkersEnd end = workers_->run_to_end();
+    properties_.observe(workers_->look(), {.workers_end = end}, number_);
+    if (end.kind == WorkersEnd::Kind::unknown && !end.reason.empty()) report_.note(end.reason);
+    return check_cluster() && end.kind != WorkersEnd::Kind::unknown;
+  }
+
+  void finish_worker_step(StepReport& report, StepRun* run) {
+    report.number = ++number_;
+    report.started = last_step_end_;
+    report.ended = elapsed();
+    if (run != nullptr) take_answer(*run, report);
+    report.mismatch.reset();  // the worker handles its errors
+    finish(*report.step, report);
+  }
+
+  void report_loose_ends() {
     for (const auto& [name, run] : stepper_.waiting())
       if (run->step->as)
         report_.failure("no step awaits '" + name + "'; add: await: " + name,
@@ -120,13 +161,13 @@ class VariantRun {
         report_.failure(
             "this expectation was never checked, because no step of this variant got its result",
             step->place.line);
-    for (const auto& [step, fault] : planned_)
+    for (const auto& [step, line, fault] : planned_)
       if (stepper_.faults().cancel(fault))
         report_.failure(
             "step " + std::to_string(step) +
                 (fault.is_crash ? ": the broker never reached the point named in crash_at"
                                 : ": no request matched this fault rule, so it had no effect"),
-            scenario_.steps[static_cast<std::size_t>(step - 1)].place.line);
+            line);
   }
 
   void excuse_mismatch(StepReport& report) {
@@ -155,7 +196,8 @@ class VariantRun {
     watch_->note_start(step);
     const Stepped stepped = stepper_.start(step, std::move(final_errors));
     report.remark = stepped.effect.remark;
-    if (stepped.effect.planned) planned_.emplace_back(report.number, *stepped.effect.planned);
+    if (stepped.effect.planned)
+      planned_.emplace_back(report.number, step.place.line, *stepped.effect.planned);
     switch (stepped.state) {
       case Stepped::State::done:
         if (stepped.run != nullptr) take_answer(*stepped.run, report);
@@ -245,6 +287,8 @@ class VariantRun {
 
   void finish(const Step& step, StepReport& report) {
     report.writes = deeds_.writes;
+    last_step_end_ = report.ended;
+    workers_->add_memory(report);
     describe_cluster(report);
     if (!properties_.empty()) properties_.observe(view(), std::move(deeds_), report.number);
     deeds_ = {};
@@ -275,7 +319,11 @@ class VariantRun {
     watch_->describe(report, stepper_.has_background_step());
   }
 
-  ClusterView view() { return watch_->view_for(scenario_); }
+  ClusterView view() {
+    ClusterView seen = watch_->view_for(scenario_);
+    seen.tables = stage_.tables().logs();
+    return seen;
+  }
 
   const Scenario& scenario_;
   const Variant& variant_;
@@ -290,10 +338,13 @@ class VariantRun {
   std::map<std::string, const Outcome*> awaited_outcomes_;
   std::vector<const Step*> unchecked_;  // they have begun, and their expectation awaits a result
   Instant start_;
-  std::vector<std::pair<int, PlannedFault>> planned_;  // with the step's number
+  std::vector<std::tuple<int, int, PlannedFault>> planned_;  // with the step's number and line
   RunProperties properties_;
   Deeds deeds_;
   std::unique_ptr<Watch> watch_;
+  std::optional<RunWorkers> workers_;
+  int number_ = 0;  // of the last step
+  Duration last_step_end_{};
   bool is_reachable_ = true;
   RunProperties::Ending ending_ = RunProperties::Ending::failed;
 };

@@ -1,6 +1,7 @@
 scenario_sources += files(
   'cluster_kind.cc',
   'engine.cc',
+  'run_workers.cc',
   'setting_notes.cc',
   'simulated_cluster.cc',
   'started_cluster.cc',

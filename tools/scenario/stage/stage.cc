@@ -29,6 +29,7 @@ Stage::Stage(const Stage& other)
       names_(other.names_),
       world_(other.world_->copy()),
       next_transactions_(other.next_transactions_),
+      tables_(other.tables_),
       is_written_down_(other.is_written_down_) {
   CHECK(other.is_idle());
   for (const auto& [name, it] : other.actors_)
@@ -64,7 +65,7 @@ Actor& Stage::actor(const std::string& name) {
   if (it != nullptr) return *it;
   it = std::make_unique<Actor>(name, *world_, names_);
   if (const auto next = next_transactions_.find(name); next != next_transactions_.end())
-    it->transaction = next->second;
+    it->transaction = it->newest_number = next->second;
   if (!is_written_down_) it->transport.write_nothing_down();
   it->transport.collect_names(used_names_);
   return *it;
@@ -86,6 +87,7 @@ std::shared_ptr<StepRun> Stage::start(const Step& step, std::vector<std::string>
   run->naming = &naming_;
   run->scenario = &scenario_;
   run->offer = offer_;
+  run->tables = &tables_;
   run->fence = variant_.fence;
   run->transaction_protocol = variant_.transaction_protocol;
   run->expected_errors = std::move(expected_errors);
@@ -118,7 +120,8 @@ Actor* Stage::retire(const std::string& name) {
   at->second->client.close();
   kill_processor(*at->second);
   at->second->leave_transaction();
-  next_transactions_[name] = at->second->transaction;
+  next_transactions_[name] =
+      at->second->newest_number + (at->second->other_producers.empty() ? 0 : 1);
   retired_.push_back(std::move(at->second));
   actors_.erase(at);
   return retired_.back().get();

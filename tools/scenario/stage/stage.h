@@ -33,6 +33,8 @@ class Stage {
   World& world() { return *world_; }
   Instant now() const { return world_->clock().now(); }
   const Naming& naming() const { return naming_; }
+  Tables& tables() { return tables_; }
+  const Tables& tables() const { return tables_; }
   // It exists as soon as it is named.
   Actor& actor(const std::string& name);
   const std::map<std::string, std::unique_ptr<Actor>>& actors() const { return actors_; }
@@ -70,6 +72,7 @@ class Stage {
   // successor's.
   std::map<std::string, int> next_transactions_;
   std::vector<std::shared_ptr<StepRun>> runs_;
+  Tables tables_;
   const ClusterOffer* offer_ = nullptr;
   bool is_written_down_ = true;
 };

@@ -1,6 +1,8 @@
 #include "tools/scenario/stage/stepper.h"
 
 #include <algorithm>
+#include <asio/co_spawn.hpp>
+#include <asio/detached.hpp>
 
 namespace fencepost::scenario {
 
@@ -10,7 +12,26 @@ Stepped impossible_step(std::string reason) {
   return {Stepped::State::impossible, nullptr, {"", std::move(reason)}};
 }
 
+// A request on a connection that the broker has closed is simply lost.
+asio::awaitable<void> send_abandoned(AbandonedRequest& request) {
+  const std::shared_ptr<client::Channel> channel = request.channel;
+  [[maybe_unused]] const Result<void> sent = co_await channel->send(std::move(request.frame));
+}
+
 }  // namespace
+
+Stepper::Stepper(const Stepper& other, Stage& stage)
+    : stage_(stage),
+      hold_rules_(other.hold_rules_),
+      late_requests_(other.late_requests_),
+      late_writes_(other.late_writes_) {
+  for (auto& [name, it] : late_requests_)
+    it.channel = stage.world().network().copy_of(*it.channel, stage.world().io().get_executor());
+}
+
+Stepper::~Stepper() {
+  for (const auto& [name, it] : late_requests_) it.channel->close();
+}
 
 FaultTarget& Stepper::faults() {
   if (faults_ != nullptr) return *faults_;
@@ -37,12 +58,39 @@ Stepped Stepper::start(const Step& step, std::vector<std::string> final_errors) 
   return {Stepped::State::held, run, {"held as " + *step.hold}};
 }
 
+Stepped Stepper::start_with_fault(const Step& step, MessageFault fault, const std::string& name) {
+  Actor& actor = stage_.actor(step.actor);
+  actor.instance.fault = fault;
+  if (step.verb->api && fault == MessageFault::late_request)
+    actor.transport.abandon_next(*step.verb->api);
+  if (step.verb->api && fault == MessageFault::lost_response)
+    actor.transport.lose_next_answer(*step.verb->api);
+  Stepped stepped = start(step);
+  actor.instance.fault = MessageFault::none;
+  if (AbandonedRequest it = actor.transport.disarm(); it.channel != nullptr)
+    late_requests_[name] = std::move(it);
+  if (stepped.run->late_write) late_writes_[name] = *stepped.run->late_write;
+  return stepped;
+}
+
+Stepped Stepper::deliver_late(const std::string& name) {
+  if (const auto write = late_writes_.extract(name)) {
+    const std::optional<std::string> row = stage_.tables().write(write.mapped());
+    return {.effect = {row ? "the late write conflicts with the row " + *row
+                           : "the late write takes effect"}};
+  }
+  const auto request = late_requests_.extract(name);
+  asio::co_spawn(stage_.world().io(), send_abandoned(request.mapped()), asio::detached);
+  stage_.world().advance(milliseconds(300));
+  request.mapped().channel->close();
+  return {.effect = {"the late request arrives, and nobody reads the response"}};
+}
+
 Stepped Stepper::start_world_step(const Step& step) {
   const Verb verb = step.verb->id;
   if (verb == Verb::await) return finish(step.arguments.text("name").value_or(""));
   if (verb == Verb::release) return release(step.arguments.text("name").value_or(""));
-  if (verb == Verb::clock_advance)
-    stage_.world().advance(step.arguments.duration("by").value_or(Duration{}));
+  if (verb == Verb::clock_advance) pass_time(*step.arguments.duration("by"));
   if (!is_cluster_step(*step.verb)) return {};
   if (step.verb->effect == Effect::holds_messages)
     hold_rules_.insert(step.arguments.text("as").value_or(""));
@@ -64,6 +112,7 @@ Stepped Stepper::finish(const std::string& name) {
 }
 
 Stepped Stepper::release(const std::string& name) {
+  if (is_late(name)) return deliver_late(name);
   const auto at = waiting_.find(name);
   if (at != waiting_.end() && at->second->step->hold == name) {
     stage_.send_held(*at->second->actor, name);

@@ -35,11 +35,20 @@ class Stepper {
   // The stage must outlive the stepper. `faults` is null for a simulated cluster.
   explicit Stepper(Stage& stage, FaultTarget* faults = nullptr) : stage_(stage), faults_(faults) {}
   // Continues where `other` stands, on a copy of its stage.
-  Stepper(const Stepper& other, Stage& stage) : stage_(stage), hold_rules_(other.hold_rules_) {}
+  Stepper(const Stepper& other, Stage& stage);
+  ~Stepper();
+  Stepper(const Stepper&) = delete;
+  Stepper& operator=(const Stepper&) = delete;
 
   // Runs any step until it has ended or waits. The step must outlive the stage. `final_errors` are
   // not retried.
   Stepped start(const Step& step, std::vector<std::string> final_errors = {});
+  // The same for a write that times out. If it is late, release() of the name delivers it, even
+  // after its sender has crashed. Nobody waits for it, so the stage can be copied meanwhile.
+  Stepped start_with_fault(const Step& step, MessageFault fault, const std::string& name);
+  [[nodiscard]] bool is_late(const std::string& name) const {
+    return late_requests_.contains(name) || late_writes_.contains(name);
+  }
   // Lets time pass until the step that waits under this name has ended.
   Stepped finish(const std::string& name);
   // Delivers what a step or a rule holds under this name, and finishes that step.
@@ -54,8 +63,12 @@ class Stepper {
   // Valid until time passes.
   FaultTarget& faults();
 
+  // What `clock.advance` does. Workers replace it to keep sending heartbeats.
+  std::function<void(Duration)> pass_time = [this](Duration it) { stage_.world().advance(it); };
+
  private:
   Stepped start_world_step(const Step& step);
+  Stepped deliver_late(const std::string& name);
   Stepped run_to_end(std::shared_ptr<StepRun> run);
 
   Stage& stage_;
@@ -63,6 +76,8 @@ class Stepper {
   std::optional<SimulatedFaults> simulated_faults_;
   std::map<std::string, std::shared_ptr<StepRun>> waiting_;
   std::set<std::string> hold_rules_;
+  std::map<std::string, AbandonedRequest> late_requests_;
+  std::map<std::string, TableWrite> late_writes_;
 };
 
 }  // namespace fencepost::scenario

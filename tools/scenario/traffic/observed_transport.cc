@@ -29,11 +29,15 @@ struct ObservedTransport::State {
   std::shared_ptr<UsedNames> used;
   std::map<ApiKey, std::string> to_hold;
   std::map<ApiKey, bool> to_lose;
+  std::optional<ApiKey> to_abandon;
+  AbandonedRequest abandoned;
   std::map<std::string, Held> held;
   std::vector<std::shared_ptr<Exchange>> exchanges;
   bool is_written_down = true;
 
-  bool is_watching() const { return is_written_down || !to_hold.empty() || !to_lose.empty(); }
+  bool is_watching() const {
+    return is_written_down || !to_hold.empty() || !to_lose.empty() || to_abandon;
+  }
 };
 
 class ObservedTransport::ObservedChannel : public Channel {
@@ -44,6 +48,12 @@ class ObservedTransport::ObservedChannel : public Channel {
   Task<void> send(Frame frame) override {
     const std::shared_ptr<Exchange> exchange = note_request(frame.flatten());
     if (exchange != nullptr) {
+      if (state_->to_abandon == exchange->key) {
+        exchange->is_held = is_abandoned_ = true;
+        state_->to_abandon.reset();
+        state_->abandoned = {channel_, std::move(frame)};
+        co_return Error{ErrorKind::closed, "the request is delayed, and times out"};
+      }
       const auto hold = state_->to_hold.find(exchange->key);
       if (hold != state_->to_hold.end()) {
         exchange->is_held = true;
@@ -66,7 +76,9 @@ class ObservedTransport::ObservedChannel : public Channel {
     co_return frame;
   }
 
-  void close() override { channel_->close(); }
+  void close() override {
+    if (!is_abandoned_) channel_->close();
+  }
   const Channel& below() const { return *channel_; }
   const std::string& host() const { return host_; }
 
@@ -135,6 +147,7 @@ class ObservedTransport::ObservedChannel : public Channel {
   std::shared_ptr<Channel> channel_;
   std::string host_;
   std::map<std::int32_t, std::shared_ptr<Exchange>> in_flight_;
+  bool is_abandoned_ = false;
   bool has_sent_metadata_ = false;
 };
 
@@ -190,6 +203,16 @@ void ObservedTransport::hold_next(ApiKey key, std::string name) {
 
 void ObservedTransport::lose_next_answer(ApiKey key) {
   state_->to_lose[key] = true;
+}
+
+void ObservedTransport::abandon_next(ApiKey key) {
+  state_->to_abandon = key;
+}
+
+AbandonedRequest ObservedTransport::disarm() {
+  state_->to_abandon.reset();
+  state_->to_lose.clear();
+  return std::exchange(state_->abandoned, {});
 }
 
 Task<bool> ObservedTransport::release(std::string name) {

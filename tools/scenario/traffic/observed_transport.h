@@ -34,6 +34,12 @@ struct Exchange {
   bool is_answer_lost = false;
 };
 
+// A request whose sender has given up on it, with the connection on which it can still arrive.
+struct AbandonedRequest {
+  std::shared_ptr<client::Channel> channel;
+  Frame frame;
+};
+
 class ObservedTransport : public client::Transport {
  public:
   ObservedTransport(client::Transport& network, client::Clock& clock, TopicNames& names);
@@ -54,6 +60,10 @@ class ObservedTransport : public client::Transport {
   void hold_next(protocol::ApiKey key, std::string name);
   // The next request of that API takes effect; its connection closes when the answer comes.
   void lose_next_answer(protocol::ApiKey key);
+  // The next request of that API is not sent, and its sender sees the connection fail.
+  void abandon_next(protocol::ApiKey key);
+  // Returns that request if it has come, and cancels the faults that have not struck.
+  AbandonedRequest disarm();
   // Sends what is held under that name. False when nothing is.
   client::Task<bool> release(std::string name);
   bool is_holding(const std::string& name) const;

@@ -16,7 +16,7 @@ client::ClusterClientOptions options_of(const std::string& name, const World& wo
 
 const VerbAction* find_action(Verb verb) {
   for (const auto& group : {producer_actions(), group_actions(), read_actions(), admin_actions(),
-                            processor_actions(), operator_actions()})
+                            processor_actions(), operator_actions(), state_actions()})
     for (const VerbAction& it : group)
       if (it.verb == verb) return &it;
   return nullptr;
@@ -35,16 +35,52 @@ Actor::Actor(const Actor& other, World& world, TopicNames& names)
       client(other.client, transport, world.clock(), world.io().get_executor()),
       consumers(other.consumers),
       group(other.group),
-      added_partitions(other.added_partitions),
-      added_groups(other.added_groups),
-      transaction(other.transaction),
-      is_transaction_used(other.is_transaction_used),
-      has_transaction_failed(other.has_transaction_failed),
-      consumed(other.consumed) {
-  for (const auto& session : other.sessions)
-    sessions.push_back(std::make_unique<client::TransactionalSession>(client, *session));
+      consumed(other.consumed),
+      states(other.states),
+      instance(other.instance),
+      producer_in_use(other.producer_in_use),
+      newest_number(other.newest_number) {
+  static_cast<ProducerMemory&>(*this) = other.copy_for(client);
+  for (const auto& [partition, it] : other.other_producers)
+    other_producers[partition] = it.copy_for(client);
   for (const auto& [its_group, member] : other.members)
     members[its_group] = std::make_unique<client::GroupMember>(client, *member);
+}
+
+ProducerMemory ProducerMemory::copy_for(client::ClusterClient& client) const {
+  ProducerMemory copy{{},          added_partitions,    added_groups,
+                      transaction, is_transaction_used, has_transaction_failed};
+  for (const auto& session : sessions)
+    copy.sessions.push_back(std::make_unique<client::TransactionalSession>(client, *session));
+  return copy;
+}
+
+bool ProducerMemory::is_in_transaction() const {
+  return !sessions.empty() && sessions.back()->transactional_id() &&
+         (is_transaction_used || !added_partitions.empty() || !added_groups.empty());
+}
+
+void Actor::use_producer(int partition) {
+  if (partition == producer_in_use) return;
+  ProducerMemory& own = *this;
+  other_producers[std::exchange(producer_in_use, partition)] = std::exchange(own, {});
+  if (const auto other = other_producers.extract(partition))
+    own = std::move(other.mapped());
+  else
+    transaction = ++newest_number;
+}
+
+const ProducerMemory& Actor::producer(int partition) const {
+  static const ProducerMemory none;
+  if (partition == producer_in_use) return *this;
+  const auto at = other_producers.find(partition);
+  return at == other_producers.end() ? none : at->second;
+}
+
+const KeyedState& Actor::state_of(int partition) const {
+  static const KeyedState none;
+  const auto at = states.find(partition);
+  return at == states.end() ? none : at->second;
 }
 
 const ClusterOffer& StepRun::limits() const {
@@ -121,15 +157,24 @@ asio::awaitable<bool> StepRetries::pause(StepRun& run) {
   co_return true;
 }
 
-OffsetMap offsets_to_commit(const StepRun& run) {
-  const bool is_consumed = run.arguments().text("offsets") && run.actor->consumed;
-  return is_consumed ? run.actor->consumed->next_offsets : run.arguments().offsets("offsets");
+OffsetMap offsets_to_commit(const Step& step, const Actor& actor) {
+  const std::optional<std::string> word = step.arguments.text("offsets");
+  if (!word || !actor.consumed) return step.arguments.offsets("offsets");
+  const Consumed& consumed = *actor.consumed;
+  if (word == "consumed") return consumed.next_offsets;
+  return consumed.offsets.empty() ? OffsetMap()
+                                  : OffsetMap{{consumed.partition, consumed.offsets.front()}};
 }
 
 bool has_nothing_to_send(const Step& step, const Actor& actor) {
+  const Verb verb = step.verb->id;
+  if (verb == Verb::store) return table_write(step, actor).rows.empty();
+  if (verb == Verb::snapshot)
+    return actor.state_of(step.arguments.partitions("to").front().partition).changed.empty();
+  if (verb == Verb::end_txn && step.in_worker) return !actor.is_in_transaction();
+  if (step.arguments.text("offsets")) return offsets_to_commit(step, actor).empty();
   if (actor.consumed && !actor.consumed->records.empty()) return false;
-  if (step.verb->id != Verb::end_txn)
-    return step.verb->id == Verb::transform || step.arguments.text("offsets");
+  if (verb != Verb::end_txn) return verb == Verb::transform || verb == Verb::fold;
   return actor.consumed && !actor.is_transaction_used && actor.added_partitions.empty() &&
          actor.added_groups.empty() && !step.arguments.has("producer_id");
 }
@@ -138,7 +183,9 @@ asio::awaitable<void> perform(StepRun& run) {
   const VerbAction* action = find_action(run.step->verb->id);
   CHECK(action != nullptr);
   if (has_nothing_to_send(*run.step, *run.actor))
-    run.answer.detail = "nothing was consumed, so nothing is sent";
+    run.answer.detail = run.step->verb->id == Verb::snapshot || run.step->verb->id == Verb::store
+                            ? "nothing has changed, so nothing is written"
+                            : "nothing was consumed, so nothing is sent";
   else
     co_await action->perform(run);
   run.is_done = true;

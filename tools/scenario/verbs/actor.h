@@ -20,6 +20,7 @@
 #include "tools/scenario/language/naming.h"
 #include "tools/scenario/properties/property.h"
 #include "tools/scenario/traffic/observed_transport.h"
+#include "tools/scenario/verbs/tables.h"
 #include "tools/scenario/view/offer.h"
 #include "tools/simulation/world.h"
 
@@ -33,9 +34,40 @@ using client::ConsumerMember;
 struct Consumed {
   std::vector<KeyValue> records;
   OffsetMap next_offsets;
+  TopicPartition partition = {};
+  std::vector<std::int64_t> offsets = {};  // of the records
+  std::optional<std::int64_t> start = {};
 };
 
-struct Actor {
+// One producer of an actor.
+struct ProducerMemory {
+  // The current one is the last; earlier ones may still have a request in flight.
+  std::vector<std::unique_ptr<client::TransactionalSession>> sessions;
+  // Of the open transaction.
+  std::set<TopicPartition> added_partitions;
+  std::set<std::string> added_groups;
+  int transaction = 0;               // its number, of those in which the actor asked for something
+  bool is_transaction_used = false;  // it has, in this one
+  bool has_transaction_failed = false;  // one of its steps has
+
+  [[nodiscard]] ProducerMemory copy_for(client::ClusterClient& client) const;
+  [[nodiscard]] bool is_in_transaction() const;
+};
+
+enum class MessageFault { none, late_request, lost_response };
+
+// What an instance of a worker and its steps tell each other.
+struct InstanceMemory {
+  std::vector<TopicPartition> owned;      // and not yet released by a callback
+  std::vector<std::string> member_order;  // in which the assignor takes the instances
+  std::int32_t assigned_generation = -1;
+  std::optional<std::int64_t> position;         // for `consume`; below 0, its `reset` applies
+  std::optional<std::int64_t> recovery_target;  // of a `recover` that has to wait
+  std::optional<std::int32_t> sequence;         // of a batch whose outcome is unknown
+  MessageFault fault = MessageFault::none;
+};
+
+struct Actor : ProducerMemory {
   Actor(std::string actor_name, World& world, TopicNames& names);
   // The same one, which has to be idle, in a copy of its world.
   Actor(const Actor& other, World& world, TopicNames& names);
@@ -46,20 +78,22 @@ struct Actor {
   std::string name;
   ObservedTransport transport;
   client::ClusterClient client;
-  // The current one is the last; earlier ones may still have a request in flight.
-  std::vector<std::unique_ptr<client::TransactionalSession>> sessions;
   std::map<std::string, std::unique_ptr<client::GroupMember>> members;  // by group
   std::map<std::string, ConsumerMember> consumers;                      // likewise
   // Its Processors; all but the last have ended.
   std::vector<std::shared_ptr<ActorProcess>> processes;
   std::string group;  // the last one that it named
-  // Of the open transaction.
-  std::set<TopicPartition> added_partitions;
-  std::set<std::string> added_groups;
-  int transaction = 0;               // its number, of those in which the actor asked for something
-  bool is_transaction_used = false;  // it has, in this one
-  bool has_transaction_failed = false;  // one of its steps has
   std::optional<Consumed> consumed;
+  std::map<int, KeyedState> states;  // by the index of the input partition
+  InstanceMemory instance;
+  // A worker may have a producer for each partition. The one in use is the actor's own.
+  std::map<int, ProducerMemory> other_producers;
+  int producer_in_use = 0;
+  int newest_number = 0;  // of a transaction or a unique transactional id
+
+  void use_producer(int partition);
+  const ProducerMemory& producer(int partition) const;
+  const KeyedState& state_of(int partition) const;
 
   // The number for what it asks for now.
   int use_transaction() {
@@ -68,7 +102,7 @@ struct Actor {
   }
   // What it asks for from now on belongs to another one.
   void leave_transaction() {
-    transaction += std::exchange(is_transaction_used, false) ? 1 : 0;
+    if (std::exchange(is_transaction_used, false)) transaction = ++newest_number;
     has_transaction_failed = false;
   }
 };
@@ -87,6 +121,8 @@ struct StepRun {
   bool is_done = false;
   int transaction_protocol = 2;
   const ClusterOffer* offer = nullptr;  // only on an existing cluster
+  Tables* tables = nullptr;
+  std::optional<TableWrite> late_write = {};
 
   const Arguments& arguments() const { return step->arguments; }
   // What the defaults of the step's arguments have to fit.
@@ -132,6 +168,9 @@ std::span<const VerbAction> read_actions();
 std::span<const VerbAction> admin_actions();
 std::span<const VerbAction> processor_actions();
 std::span<const VerbAction> operator_actions();
+std::span<const VerbAction> state_actions();
+// What a `store` step writes now.
+TableWrite table_write(const Step& step, const Actor& actor);
 void kill_processor(Actor& actor);
 // The verb `request`.
 asio::awaitable<void> send_any_request(StepRun& run);
@@ -144,9 +183,9 @@ asio::awaitable<void> send_consumer_heartbeat(StepRun& run, ConsumerMember& memb
 // The group's committed offset, or -1. On failure nothing, with the reason in the run's answer.
 asio::awaitable<std::optional<std::int64_t>> await_committed_offset(
     StepRun& run, const TopicPartition& partition);
-// The step's `offsets`, with `consumed` resolved.
-OffsetMap offsets_to_commit(const StepRun& run);
-// Whether the step sends no request because the actor's last `consume` found no records.
+// The step's `offsets`, with `consumed` and `previous` resolved.
+OffsetMap offsets_to_commit(const Step& step, const Actor& actor);
+// Whether the step sends no request because the actor has no records, changes or offsets for it.
 bool has_nothing_to_send(const Step& step, const Actor& actor);
 
 }  // namespace fencepost::scenario

@@ -34,7 +34,9 @@ asio::awaitable<void> send_consumer_heartbeat(StepRun& run, ConsumerMember& memb
     const std::string group = run.naming->real(run.actor->group);
     return run.actor->client.call_coordinator(
         client::CoordinatorType::group, group,
-        member.heartbeat(run.actor->client, group, member.assignment), options);
+        member.heartbeat(run.actor->client, group,
+                         run.step->in_worker ? run.actor->instance.owned : member.assignment),
+        options);
   };
   const auto response = co_await attempt<ConsumerGroupHeartbeatResponse>(run, call);
   if (run.answer.outcome == "NONE") member.apply(run.actor->client, *response);
@@ -68,6 +70,7 @@ asio::awaitable<void> join_consumer_group(StepRun& run) {
   StepRetries retries;
   while (true) {
     co_await send_consumer_heartbeat(run, member);
+    if (run.step->in_worker) co_return;  // its later heartbeats bring the assignment
     const std::string outcome = run.answer.outcome;
     const bool is_removed = outcome == "UNKNOWN_MEMBER_ID" || outcome == "FENCED_MEMBER_EPOCH";
     if (is_removed) member.reset();

@@ -84,7 +84,7 @@ std::vector<std::string> shown_assignment(const StepRun& run, const GroupMember&
 
 asio::awaitable<void> join_group(StepRun& run) {
   GroupMember& member = member_of(run);
-  std::vector<TopicPartition> owned;
+  std::vector<TopicPartition> owned = run.actor->instance.owned;
   for (const TopicPartition& it : run.arguments().partitions("owned"))
     owned.push_back(run.naming->real(it));
   member.set_owned(std::move(owned));
@@ -104,7 +104,7 @@ asio::awaitable<void> join_group(StepRun& run) {
 asio::awaitable<void> sync_group(StepRun& run) {
   GroupMember& member = member_of(run);
   const Call<SyncGroupResponse> call = [&run, &member](CallOptions options) {
-    return member.sync_group(member_overrides(run, options));
+    return member.sync_group(member_overrides(run, options), run.actor->instance.member_order);
   };
   co_await attempt<SyncGroupResponse>(run, call);
   if (run.answer.outcome == "NONE")
@@ -127,6 +127,7 @@ asio::awaitable<void> join_classic_group(StepRun& run) {
     const bool is_removed = outcome == "UNKNOWN_MEMBER_ID" || outcome == "ILLEGAL_GENERATION";
     if (!is_removed && outcome != "REBALANCE_IN_PROGRESS" && outcome != "UNKNOWN_OUTCOME")
       co_return;
+    if (is_removed && run.step->in_worker) co_return;  // it has lost its partitions
     is_joining = co_await retries.pause(run);
     if (is_joining && is_removed) member_of(run).forget();
   }
@@ -160,7 +161,7 @@ asio::awaitable<void> leave_group(StepRun& run) {
 asio::awaitable<void> offset_commit(StepRun& run) {
   GroupMember& member = member_of(run);
   std::vector<client::CommittedOffset> offsets;
-  for (const auto& [partition, offset] : offsets_to_commit(run))
+  for (const auto& [partition, offset] : offsets_to_commit(*run.step, *run.actor))
     offsets.push_back({run.naming->real(partition), offset});
   const Call<OffsetCommitResponse> call = [&run, &member, offsets](CallOptions options) {
     return send_offset_commit(run.actor->client, member, offsets, member_overrides(run, options));

@@ -11,4 +11,6 @@ scenario_sources += files(
   'read_verbs.cc',
   'reader_mistakes.cc',
   'request_verb.cc',
+  'state_verbs.cc',
+  'tables.cc',
 )

@@ -46,6 +46,10 @@ TransactionalSession& session_of(StepRun& run) {
   if (actor.sessions.empty() || arguments.has("transactional_id")) {
     std::optional<std::string> id;
     if (const auto given = arguments.text("transactional_id")) id = run.naming->real(*given);
+    constexpr std::string_view unique = "$unique";
+    if (id && run.step->in_worker && id->find(unique) != std::string::npos)
+      id->replace(id->find(unique), unique.size(),
+                  actor.name + "." + std::to_string(++actor.newest_number));
     const bool is_same = !actor.sessions.empty() && actor.sessions.back()->transactional_id() == id;
     if (!is_same) {
       auto session = std::make_unique<TransactionalSession>(actor.client, id);
@@ -125,6 +129,8 @@ NewRecord record_of(const StepRun& run, const KeyValue& it) {
 }
 
 std::vector<KeyValue> written_records(const StepRun& run) {
+  if (run.step->verb->id == Verb::snapshot)
+    return run.actor->state_of(run.arguments().partitions("to").front().partition).changes(false);
   if (run.step->verb->id == Verb::transform) {
     std::vector<KeyValue> outputs = run.actor->consumed->records;
     for (KeyValue& it : outputs)
@@ -170,7 +176,7 @@ asio::awaitable<void> produce(StepRun& run) {
   const client::ProducerIdentity identity = identity_of(run, session);
   const int transaction = run.actor->use_transaction();
   // What may be in the log is sent again as the same batch.
-  std::optional<std::int32_t> sequence;
+  std::optional<std::int32_t> sequence = std::exchange(run.actor->instance.sequence, {});
   const Call<ProduceResponse> call = [&run, &session, &records, &sequence](CallOptions options) {
     client::ProduceCall attempted = produce_call(run, records, options);
     if (sequence.has_value()) attempted.base_sequence = sequence;
@@ -178,7 +184,9 @@ asio::awaitable<void> produce(StepRun& run) {
     return session.produce(std::move(attempted));
   };
   const auto response = co_await attempt<ProduceResponse>(run, call);
+  if (run.step->in_worker) run.actor->instance.sequence = sequence;
   if (run.answer.outcome != "NONE") co_return;
+  if (run.step->verb->id == Verb::snapshot) run.actor->states[partition.partition].changed.clear();
   std::int64_t offset = -1;
   for (const auto& topic : response->responses)
     for (const auto& it : topic.partition_responses) offset = it.base_offset;
@@ -200,6 +208,8 @@ client::GroupMetadata shown_member(const StepRun& run, const std::string& group)
     metadata.member_id = consumer->second.member_id;
     metadata.group_instance_id = consumer->second.instance_id;
   }
+  if (arguments.text("member") == "assigned")
+    metadata.generation = run.actor->instance.assigned_generation;
   metadata.group_id = run.naming->real(group);
   if (const auto generation = arguments.integer("generation"))
     metadata.generation = static_cast<std::int32_t>(*generation);
@@ -207,7 +217,7 @@ client::GroupMetadata shown_member(const StepRun& run, const std::string& group)
   if (arguments.has("group_instance_id"))
     metadata.group_instance_id = arguments.text("group_instance_id");
   const auto version = arguments.integer("version");
-  if (version && *version < commit_shows_member_since)
+  if ((version && *version < commit_shows_member_since) || arguments.text("member") == "none")
     metadata = {metadata.group_id, client::unknown_generation, "", std::nullopt};
   return metadata;
 }
@@ -232,7 +242,7 @@ asio::awaitable<void> txn_offset_commit(StepRun& run) {
   }
   run.actor->use_transaction();
   std::vector<client::CommittedOffset> offsets;
-  for (const auto& [partition, offset] : offsets_to_commit(run))
+  for (const auto& [partition, offset] : offsets_to_commit(*run.step, *run.actor))
     offsets.push_back({run.naming->real(partition), offset});
   const Call<TxnOffsetCommitResponse> call = [&run, &session, metadata,
                                               offsets](CallOptions options) {
@@ -300,6 +310,7 @@ std::span<const VerbAction> producer_actions() {
       VerbAction{Verb::init_producer_id, init_producer_id},
       VerbAction{Verb::add_partitions_to_txn, within_transaction<add_partitions_to_txn>},
       VerbAction{Verb::produce, within_transaction<produce>},
+      VerbAction{Verb::snapshot, within_transaction<produce>},
       VerbAction{Verb::transform, within_transaction<produce>},
       VerbAction{Verb::add_offsets_to_txn, within_transaction<add_offsets_to_txn>},
       VerbAction{Verb::txn_offset_commit, within_transaction<txn_offset_commit>},

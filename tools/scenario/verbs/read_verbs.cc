@@ -245,6 +245,7 @@ asio::awaitable<void> consume_from(StepRun& run, std::int64_t position, ReadFact
       if (wanted-- == 0) break;
       fact.records.push_back(readable_record(record));
       run.actor->consumed->records.push_back(exact_record(record));
+      run.actor->consumed->offsets.push_back(record.offset);
       run.actor->consumed->next_offsets[fact.partition] = record.offset + 1;
     }
     const std::int64_t end =
@@ -260,12 +261,17 @@ asio::awaitable<void> consume(StepRun& run) {
   actor.consumed.emplace();
   ReadFact fact;
   fact.partition = run.arguments().partitions("from").front();
-  if (may_consume(actor, run.naming->real(fact.partition))) {
-    std::optional<std::int64_t> start = run.arguments().integer("start");
+  actor.consumed->partition = fact.partition;
+  const bool is_latest = run.arguments().text("reset") == "latest";
+  const std::int64_t reset = is_latest ? client::latest_timestamp : client::earliest_timestamp;
+  const IsolationLevel isolation = is_latest ? isolation_of(run, IsolationLevel::read_committed)
+                                             : IsolationLevel::read_uncommitted;
+  if (run.step->in_worker || may_consume(actor, run.naming->real(fact.partition))) {
+    std::optional<std::int64_t> start =
+        run.step->in_worker ? actor.instance.position : run.arguments().integer("start");
     if (!start) start = co_await await_committed_offset(run, fact.partition);
-    if (start && *start < 0)
-      start = co_await list_offset(run, fact.partition, client::earliest_timestamp,
-                                   IsolationLevel::read_uncommitted);
+    if (start && *start < 0) start = co_await list_offset(run, fact.partition, reset, isolation);
+    actor.consumed->start = start;
     if (start) co_await consume_from(run, *start, fact);
   } else {
     run.answer.detail = to_string(fact.partition) + " is not assigned to " + actor.name;
@@ -282,6 +288,21 @@ std::int64_t current_high_watermark(const StepRun& run, const TopicPartition& pa
   return state ? state->high_watermark : -1;
 }
 
+// A worker does not wait within the step. If the log is not stable up to the target, the step ends
+// and leaves the target in `target`. The worker repeats it when the log is.
+void interrupt_wait(std::optional<std::int64_t>& target, fencing::RecoveryOptions& options,
+                    ReadFact& fact) {
+  if (target) {
+    fact.high_watermark = *std::exchange(target, std::nullopt);
+    options.bound = fencing::RecoveryBound::last_stable_offset;
+    return;
+  }
+  options.on_progress = [&target, is_start = true](const fencing::RecoveryProgress& it) mutable {
+    if (std::exchange(is_start, false) && it.target > it.last_stable_offset) target = it.target;
+  };
+  options.should_stop = [&target] { return target.has_value(); };
+}
+
 asio::awaitable<void> recover(StepRun& run) {
   const TopicPartition partition = run.arguments().partitions("from").front();
   ReadFact fact{.partition = partition,
@@ -293,6 +314,7 @@ asio::awaitable<void> recover(StepRun& run) {
   if (run.arguments().text("bound") == "last_stable_offset")
     options.bound = fencing::RecoveryBound::last_stable_offset;
   options.stall_timeout = run.arguments().duration("stall_timeout").value_or(options.stall_timeout);
+  if (run.step->in_worker) interrupt_wait(run.actor->instance.recovery_target, options, fact);
   const Result<fencing::Recovery> recovery =
       co_await fencing::recover_snapshots(run.actor->client, run.naming->real(partition), options);
   if (!recovery) {
@@ -306,6 +328,7 @@ asio::awaitable<void> recover(StepRun& run) {
     state.emplace_back(key, readable(value.view()));
     fact.records.push_back({key, readable(value.view())});
   }
+  run.actor->states[partition.partition] = KeyedState::loaded_from({state.begin(), state.end()});
   run.answer.set("state", map_node(state));
   run.answer.set("records", number_node(recovery->records_read));
   run.answer.set("target", number_node(recovery->target));

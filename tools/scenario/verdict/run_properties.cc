@@ -7,10 +7,7 @@ namespace fencepost::scenario {
 namespace {
 
 bool shows_open_transaction(const ClusterView& view) {
-  return view.gaps.empty() &&
-         std::ranges::any_of(view.transactions, [](const minibroker::TransactionState& it) {
-           return it.state == "Ongoing" || it.state.starts_with("Prepare");
-         });
+  return view.gaps.empty() && std::ranges::any_of(view.transactions, is_unfinished);
 }
 
 }  // namespace
@@ -41,6 +38,11 @@ bool RunProperties::may_go_on() const {
   });
 }
 
+bool RunProperties::has_broken_invariant() const {
+  return std::ranges::any_of(
+      watched_, [](const Watched& it) { return it.monitor.is_always() && it.monitor.broken(); });
+}
+
 // A violation stands if the file is there to show it, or if waiting could only make it unknown.
 bool RunProperties::Watched::awaits_timeouts() const {
   if (!monitor.depends_on_timeouts()) return false;
@@ -64,6 +66,8 @@ std::vector<PropertyReport> RunProperties::reports(PropertyVerdicts& verdicts,
   const auto report_of = [&](const Watched& it) -> PropertyReport {
     if (ending == Ending::skipped)
       return unchecked_property(it.name, "the variant was skipped before its end");
+    if (!variant_.workers.empty() && ending == Ending::failed && !it.monitor.is_always())
+      return unchecked_property(it.name, "the run ended before the workers were idle");
     if (ending == Ending::wait_too_long && it.awaits_timeouts())
       return unchecked_property(it.name,
                                 "a transaction is still open after --max-wait; end it, or shorten "

@@ -20,6 +20,7 @@ class RunProperties {
   void observe(const ClusterView& view, Deeds deeds, int step_number);
   // False once a property under `always` has broken against the file's expectation.
   [[nodiscard]] bool may_go_on() const;
+  [[nodiscard]] bool has_broken_invariant() const;
   // Whether a transaction is open whose end can change a verdict.
   [[nodiscard]] bool awaits_timeouts() const;
   // Takes a look at the cluster while time passes after the last step.

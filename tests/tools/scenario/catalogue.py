@@ -1,0 +1,62 @@
+#!/usr/bin/env python3
+"""Each design in scenarios/designs gets the verdict that the tables of DESIGNS.md state.
+
+usage: catalogue.py FENCEPOST
+"""
+
+import functools
+import json
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "interop"))
+import cases
+
+ROOT = Path(__file__).resolve().parents[3]
+MESSAGES = {
+    "Loses a record": "has lost the record",
+    "Loses a record at a crash": "the next owner loses",
+    "A stale snapshot wins": "is stale",
+    "Counts a record twice": "counts the record .* twice",
+    "Outputs a record twice": "2 times in topic out",
+    "Revives a deleted key": "revives the key",
+    "Never commits again": "cycle.*ILLEGAL_GENERATION",
+    "Never gets past the replay": "cycle.*CONFLICT",
+    "Never ends its recovery": "cycle.*for its recovery",
+    "Stops with an error": "has exited after recover failed",
+}
+
+
+def listed_verdicts():
+    rows = re.findall(r"^\|(?: \[([\w-]+)\]\S+)? \| (`.*?`) \|.*\| (.*) \|$", (ROOT / "scenarios/DESIGNS.md").read_text(), re.MULTILINE)
+    verdicts, file = {}, ""
+    for name, variants, verdict in rows:
+        file = name or file
+        verdicts |= {(file, it): verdict for it in re.findall(r"`(.*?)`", variants)}
+    return verdicts
+
+
+def gets_its_verdict(file, variant, verdict, fencepost):
+    command = [fencepost, "explore", ROOT / f"scenarios/designs/{file}.yaml", "--variant", variant, "--strict", "--json"]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+    result = json.loads(done.stdout)
+    if verdict in MESSAGES:
+        assert re.search(MESSAGES[verdict], result["why"], re.DOTALL), result["why"]
+    else:
+        assert result["faults"] == (2 if verdict.startswith("Sound") else 1), result
+        assert result["tried"]["actor_crashes"] and "unreached" not in result, result
+        assert result["waits_for_timeout"] == ("waits" in verdict), result
+
+
+def main():
+    verdicts = listed_verdicts()
+    files = (ROOT / "scenarios/designs").glob("*.yaml")
+    assert set(verdicts) == {(it.stem, name) for it in files for name in re.findall(r"- name: (\S+)", it.read_text())}
+    cases.run([(" ".join(key), functools.partial(gets_its_verdict, *key, it)) for key, it in verdicts.items()], sys.argv[1])
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,48 @@
+// The state that `fold` computes: a sum for each key, with the offsets of the records in it. A lost
+// and a repeated record could cancel out in a sum, but not in those offsets.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "tools/scenario/language/scenario.h"
+
+namespace fencepost::scenario {
+
+struct Folded {
+  std::int64_t sum = 0;
+  // Sorted; empty for a deleted key. An offset stands here at most twice, which keeps the number of
+  // states finite.
+  std::vector<std::int64_t> offsets = {};
+  std::int64_t position = 0;  // the offset after the last record that was applied
+};
+
+// "7(0-2+5)@6" has the records at 0, 1, 2 and 5. A deleted key is "deleted@6".
+std::string to_string(const Folded& folded);
+std::optional<Folded> parse_folded(std::string_view text);
+
+// The row of a table that holds the input offset, as "@6".
+inline constexpr const char* offset_row = "(offset)";
+
+// What `fold` does with a record below its key's position.
+enum class Replayed { apply, skip, rewrite };
+
+// The state of one input partition in an actor's memory.
+struct KeyedState {
+  std::map<std::string, Folded> rows;
+  std::set<std::string> changed;  // since they were loaded or written
+  std::optional<std::int64_t> stored_offset;
+
+  // Ignores values that no `fold` has made.
+  static KeyedState loaded_from(const std::map<std::string, std::string>& values);
+  void fold(const KeyValue& record, std::int64_t offset, Replayed replayed);
+  // The changed rows. A deleted key is a tombstone unless `keeps_deleted`.
+  [[nodiscard]] std::vector<KeyValue> changes(bool keeps_deleted) const;
+  [[nodiscard]] Node shown() const;
+};
+
+}  // namespace fencepost::scenario

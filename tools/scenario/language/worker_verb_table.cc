@@ -1,0 +1,98 @@
+// The verbs for state, tables and workers.
+#include <array>
+
+#include "tools/scenario/language/request_arguments.h"
+#include "tools/scenario/language/verb_traits_table.h"
+#include "tools/scenario/language/worker.h"
+
+namespace fencepost::scenario {
+
+namespace {
+
+namespace of_worker {
+
+using enum ArgumentType;
+
+constexpr std::array fold_arguments{
+    ArgumentSpec{"replayed", choice,
+                 "what to do with a record that the state contains; rewrite skips it, but writes "
+                 "the key again with that record's position",
+                 false, "apply|skip|rewrite"}
+        .by_default("apply")};
+constexpr std::array snapshot_arguments{
+    ArgumentSpec{"to", partition, "the snapshot partition", true},
+    ArgumentSpec{"acks", int16, "-1 or all, 0 or 1"}.by_default("-1"),
+    ArgumentSpec{"transactional", boolean, "false: write outside the transaction"}.by_default(
+        "true"),
+    request_arguments::timeout, request_arguments::version};
+constexpr ArgumentSpec table_rows{"table", partition,
+                                  "a table's rows for one input partition, such as db-0", true};
+constexpr std::array load_arguments{table_rows};
+constexpr std::array store_arguments{
+    table_rows,
+    ArgumentSpec{"compare_and_set", boolean,
+                 "fail with CONFLICT if a row has a higher position than its new value"}
+        .by_default("false"),
+    ArgumentSpec{"with_offset", boolean, "also write the consumed offset"}.by_default("false"),
+    ArgumentSpec{"deletes", choice, "whether a deleted key keeps a row with its position", false,
+                 "keep_row|remove_row"}
+        .by_default("keep_row")};
+constexpr std::array turn_arguments{
+    ArgumentSpec{"kind", choice, "what the instance does", true, turn_choices},
+    ArgumentSpec{"partition", int32, "the index of the partition to poll"}.by_default("0")};
+constexpr std::array seek_arguments{ArgumentSpec{
+    "to", choice, "the group's offset, the position of the loaded state, or the start of the log",
+    true, "committed|state|earliest"}};
+
+constexpr std::array state_returns{
+    ReturnSpec{"state", Shape::map, "SUM(OFFSETS)@POSITION of each key"}};
+constexpr std::array snapshot_returns{
+    ReturnSpec{"offset", Shape::number, "the number of the batch's first record"}};
+
+constexpr VerbSpec row(Verb id, VerbKind kind, std::string_view meaning,
+                       std::span<const ArgumentSpec> arguments = {},
+                       std::span<const ReturnSpec> returns = {}) {
+  return {traits_of(id), kind,   {}, meaning, arguments.empty() ? "" : arguments[0].name,
+          arguments,     returns};
+}
+
+constexpr std::array stateful{
+    row(Verb::fold, VerbKind::local,
+        "adds the consumed records to a sum for each key; a tombstone deletes its key",
+        fold_arguments, state_returns),
+    VerbSpec{traits_of(Verb::snapshot), VerbKind::wire, protocol::ApiKey::produce,
+             "writes the keys that `fold` has changed as one batch", "to", snapshot_arguments,
+             snapshot_returns},
+    row(Verb::load, VerbKind::local, "replaces the state with the rows of a table", load_arguments,
+        state_returns),
+    row(Verb::store, VerbKind::local,
+        "writes the keys that `fold` has changed to a table, atomically", store_arguments),
+    row(Verb::turn, VerbKind::actor, "lets an instance of a worker take one turn", turn_arguments),
+};
+
+constexpr std::array controls{
+    row(Verb::rollback, VerbKind::control, "restores the state from before the failed work"),
+    row(Verb::rewind, VerbKind::control, "restores the position from before the failed work"),
+    row(Verb::seek, VerbKind::control, "sets the position", seek_arguments),
+    row(Verb::keep, VerbKind::control,
+        "keeps the state, producer and timer of a partition that is taken away"),
+    row(Verb::retry, VerbKind::control, "repeats the failed step, with the same sequence number"),
+    row(Verb::ignore, VerbKind::control, "continues after the failed step"),
+    row(Verb::restart, VerbKind::control,
+        "leaves the group and ends the process; a new one starts later"),
+    row(Verb::exit, VerbKind::control, "leaves the group and ends the process for good"),
+};
+
+}  // namespace of_worker
+
+}  // namespace
+
+std::span<const VerbSpec> state_verbs() {
+  return of_worker::stateful;
+}
+
+std::span<const VerbSpec> control_verbs() {
+  return of_worker::controls;
+}
+
+}  // namespace fencepost::scenario

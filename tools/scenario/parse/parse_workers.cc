@@ -1,0 +1,298 @@
+// The key `workers`. Each worker is written out for every variant, instance and partition, together
+// with its default reactions and the requests that its Kafka client sends by itself.
+#include <algorithm>
+
+#include "protocol/base/text.h"
+#include "tools/scenario/language/answer.h"
+#include "tools/scenario/language/saved_values.h"
+#include "tools/scenario/language/values.h"
+#include "tools/scenario/language/words.h"
+#include "tools/scenario/parse/parser_parts.h"
+
+namespace fencepost::scenario {
+
+namespace {
+
+constexpr int instances_max = 9;
+
+void set_entry(Node& map, const Node::Entry& entry) {
+  map.kind = NodeKind::map;
+  const auto at = std::ranges::find(map.entries, entry.key, &Node::Entry::key);
+  (at == map.entries.end() ? map.entries.emplace_back() : *at) = entry;
+}
+
+// Maps are merged, null removes a key, and anything else replaces it.
+Node with_changes(Node base, const Node& changes) {
+  if (!base.is_map() || !changes.is_map()) return changes;
+  for (const Node::Entry& it : changes.entries)
+    if (const Node* old = base.find(it.key); old != nullptr && it.value.is_null())
+      std::erase_if(base.entries, [&it](const Node::Entry& entry) { return entry.key == it.key; });
+    else
+      set_entry(base, {it.key, it.place, old == nullptr ? it.value : with_changes(*old, it.value)});
+  return base;
+}
+
+void replace_variable(Node& node, const std::string& name, const std::string& value) {
+  const auto replace = [&](std::string& text) {
+    for (auto at = text.find(name); at != std::string::npos;
+         at = text.find(name, at + value.size()))
+      text.replace(at, name.size(), value);
+  };
+  replace(node.text);
+  for (Node& item : node.items) replace_variable(item, name, value);
+  for (Node::Entry& entry : node.entries) {
+    replace(entry.key);
+    replace_variable(entry.value, name, value);
+  }
+}
+
+const char* default_steps(Callback callback) {
+  if (callback == Callback::on_timeout) return "[retry]";
+  if (callback == Callback::on_fatal) return "[restart]";
+  return callback >= Callback::on_revoked ? "[end_txn: abort, rollback, rewind]" : "[]";
+}
+
+class WorkerParser {
+ public:
+  WorkerParser(const Node::Entry& entry, const std::string& variant, Scenario& scenario,
+               Mistakes& mistakes)
+      : worker_{entry.key, entry.value},
+        place_(entry.place),
+        variant_(variant),
+        scenario_(scenario),
+        mistakes_(mistakes) {}
+
+  std::optional<Worker> parse() {
+    std::vector<std::string> keys{"instances", "join", "assign"};
+    keys.insert(keys.end(), callback_names.begin(), callback_names.end());
+    mistakes_.check_keys(worker_.written, keys, "a worker");
+    if (worker_.name.empty() || worker_.name.find('.') != std::string::npos)
+      mistakes_.add(place_, "a worker needs a name without a dot");
+    if (!parse_input()) return std::nullopt;
+    const Node* instances = worker_.written.find("instances");
+    const std::int64_t count =
+        instances == nullptr
+            ? 1
+            : mistakes_.integer_of(*instances, "instances", 1, instances_max).value_or(1);
+    for (int i = 1; i <= count; ++i) {
+      worker_.instances.push_back(worker_.name + (count == 1 ? "" : std::to_string(i)));
+      add_client_steps();
+      for (std::size_t it = 0; it < callback_names.size(); ++it)
+        add_callback(static_cast<Callback>(it));
+    }
+    return std::move(worker_);
+  }
+
+ private:
+  bool parse_input() {
+    const Node* join = worker_.written.find("join");
+    const Node* assign = worker_.written.find("assign");
+    const Node* input = join != nullptr ? join : assign;
+    if ((join == nullptr) == (assign == nullptr) || input->find("group") == nullptr ||
+        input->find("topics") == nullptr) {
+      mistakes_.add(place_,
+                    "a worker needs either join: {group: GROUP, topics: TOPIC}, or assign with the "
+                    "same keys");
+      return false;
+    }
+    if (assign != nullptr) mistakes_.check_keys(*assign, {"group", "topics"}, "'assign'");
+    worker_.group = mistakes_.text_of(*input->find("group"), "group").value_or("");
+    if (worker_.group.find('$') != std::string::npos)
+      mistakes_.add(input->place,
+                    "the instances of a worker share one group; write two workers for two groups");
+    const std::vector<std::string> topics = mistakes_.texts_of(*input->find("topics"), "topics");
+    worker_.input = fencepost::join(topics, ", ");
+    const auto topic =
+        std::ranges::find(scenario_.topics, worker_.input, &minibroker::TopicSettings::name);
+    if (topic == scenario_.topics.end() || topic->partition_count > worker_partitions_max) {
+      mistakes_.add(input->place, "a worker reads one declared topic with at most " +
+                                      std::to_string(worker_partitions_max) + " partitions, not " +
+                                      in_quotes(worker_.input));
+      return false;
+    }
+    worker_.partitions = topic->partition_count;
+    return true;
+  }
+
+  void add_client_steps() {
+    for (const std::string& kind : split_at(turn_choices, '|'))
+      add_client_step("turn", text_node(kind));
+    if (worker_.written.find("join") == nullptr) return;
+    Node join = *worker_.written.find("join");
+    const auto says = [&join](const char* key, const char* value) {
+      return join.find(key) != nullptr && join.find(key)->text == value;
+    };
+    const auto by_default = [&](const char* key, const char* value) {
+      if (join.find(key) == nullptr) set_entry(join, {key, place_, text_node(value)});
+    };
+    using enum Worker::Protocol;
+    worker_.protocol = says("protocol", "consumer")             ? consumer
+                       : says("assignor", "cooperative_sticky") ? cooperative
+                                                                : eager;
+    worker_.is_static =
+        join.find("group_instance_id") != nullptr && join.find("group_instance_id")->is_scalar();
+    by_default("rebalance_timeout", "5m");
+    if (worker_.protocol != consumer) by_default("session_timeout", "10s");
+    add_client_step("join", join);
+    scenario_.steps.back().in_worker->is_default = false;
+    scenario_.steps.back().as = worker_.instances.back() + " joins";
+    add_client_step("heartbeat", {});
+    if (worker_.protocol == consumer)
+      return add_client_step("heartbeat",
+                             map_node({{"generation", worker_.is_static ? "-2" : "-1"}}));
+    std::erase_if(join.entries, [](const Node::Entry& it) {
+      return find_actor_verb("join_group")->find_argument(it.key) == nullptr;
+    });
+    by_default("timeout", "500ms");
+    add_client_step("join_group", join);
+    add_client_step("sync_group", {});
+    add_client_step("leave_group", {});
+  }
+
+  void add_client_step(const char* verb, const Node& arguments) {
+    Node node;
+    set_entry(node, {verb, place_, arguments});
+    add_step(node, {.is_default = true});
+    if (arguments.is_map()) scenario_.steps.back().source.clear();
+  }
+
+  void add_callback(Callback callback) {
+    const Node* written =
+        worker_.written.find(callback_names.at(static_cast<std::size_t>(callback)));
+    const Node list =
+        written != nullptr ? *written : parse_document(default_steps(callback), mistakes_.list());
+    if (list.is_null()) return;
+    for (Node item : as_list(list)) {
+      if (item.is_scalar()) set_entry(item, {std::exchange(item.text, {}), item.place, {}});
+      WorkerPlace where{callback, 0, written == nullptr};
+      if (!take_options(item, where)) continue;
+      const bool is_for_each = callback != Callback::on_start || refers_to(item, {"partition"});
+      if (item.entries.front().key == "init_producer_id")
+        worker_.has_producer_per_partition |=
+            refers_to(item, {"partition"}) ||
+            (callback == Callback::on_assigned && refers_to(item, {"unique"}));
+      for (; where.partition < (is_for_each ? worker_.partitions : 1); ++where.partition)
+        add_step(item, where);
+    }
+  }
+
+  // Moves the verb to the front. False if the step is invalid, or only for other variants.
+  bool take_options(Node& item, WorkerPlace& where) {
+    const auto is_verb = [](const Node::Entry& it) {
+      return it.key != "only" && it.key != "when" && it.key != "note";
+    };
+    if (std::ranges::count_if(item.entries, is_verb) != 1) {
+      mistakes_.add(
+          item.place,
+          "a worker's step has one verb, and beside it at most 'when', 'only' and 'note'");
+      return false;
+    }
+    std::partition(item.entries.begin(), item.entries.end(), is_verb);
+    if (const Node* when = item.find("when")) {
+      if ((when->text != "first" && when->text != "later") ||
+          where.callback == Callback::on_start || where.callback > Callback::on_timer)
+        mistakes_.add(when->place, "'when' is first or later, in on_assigned, loop or on_timer");
+      where.when = when->text == "first" ? WorkerPlace::When::first : WorkerPlace::When::later;
+    }
+    const Node* only = item.find("only");
+    if (only == nullptr) return true;
+    const std::vector<std::string> names = mistakes_.texts_of(*only, "only");
+    for (const std::string& it : names) check_variant_name(only->place, it, scenario_, mistakes_);
+    return std::ranges::count(names, variant_) != 0;
+  }
+
+  void add_step(Node node, WorkerPlace where) {
+    const Node::Entry& verb = node.entries.front();
+    for (const std::string& name : references_in(verb.value))
+      if (name == "instance")
+        worker_.names_instances = true;
+      else if (name != "partition" && (name != "unique" || verb.key != "init_producer_id"))
+        mistakes_.add(
+            verb.place,
+            "there is no $" + name +
+                " here; a worker has $partition, $instance, and in init_producer_id $unique");
+    replace_variable(node, "$partition", std::to_string(where.partition));
+    replace_variable(node, "$instance", worker_.instances.back());
+    std::optional<Step> step =
+        parse_worker_step(node, worker_.instances.back(), scenario_, mistakes_);
+    if (!step) return;
+    if (where.is_default) step->place = place_;
+    if (step->verb->find_argument("group") != nullptr && !step->arguments.has("group"))
+      step->arguments.set("group", worker_.group);
+    if (!variant_.empty()) step->only = {variant_};
+    step->in_worker = where;
+    scenario_.steps.push_back(std::move(*step));
+  }
+
+  Worker worker_;
+  Place place_;
+  const std::string& variant_;
+  Scenario& scenario_;
+  Mistakes& mistakes_;
+};
+
+Node workers_of_variant(const Node& root, const Variant& variant) {
+  Node workers = root.find("workers") != nullptr ? *root.find("workers") : map_node({});
+  if (const Node* variants = root.find("variants"))
+    for (const Node& it : variants->items)
+      if (it.place == variant.place && it.find("workers") != nullptr)
+        return with_changes(workers, *it.find("workers"));
+  return workers;
+}
+
+void add_worker_properties(const Node& root, Scenario& scenario, Mistakes& mistakes) {
+  const Node* except = root.find("except");
+  const auto left_out =
+      except == nullptr ? std::vector<std::string>() : mistakes.texts_of(*except, "except");
+  std::set<std::string> known;
+  const auto add = [&](std::vector<NamedProperty>& list, const char* name, Verb verb) {
+    const auto step =
+        std::ranges::find(scenario.steps, verb, [](const Step& it) { return it.verb->id; });
+    known.insert(name);
+    if (step == scenario.steps.end()) return;
+    scenario.worker_properties.insert(name);
+    if (std::ranges::count(left_out, name) +
+            std::ranges::count(scenario.always, name, &NamedProperty::name) +
+            std::ranges::count(scenario.finally, name, &NamedProperty::name) ==
+        0)
+      list.push_back({step->place, name});
+  };
+  add(scenario.finally, progress_property, Verb::consume);
+  for (const Verb verb : {Verb::fold, Verb::snapshot, Verb::store}) {
+    add(scenario.always, "snapshots_fold_their_input", verb);
+    add(scenario.finally, "every_input_is_folded", verb);
+  }
+  add(scenario.always, "each_input_is_output_once", Verb::transform);
+  add(scenario.finally, "every_input_is_output", Verb::transform);
+  for (const std::string& it : left_out)
+    if (!known.contains(it))
+      mistakes.add(except->place, "no worker gets the property " + in_quotes(it) +
+                                      suggestion(it, {known.begin(), known.end()}));
+}
+
+}  // namespace
+
+void parse_workers(const Node& root, Scenario& scenario, Mistakes& mistakes) {
+  constexpr std::size_t written_out_max = 50'000;
+  if (const Node* tables = root.find("tables"))
+    for (const std::string& name : mistakes.texts_of(*tables, "tables")) {
+      scenario.tables.insert(name);
+      if (std::ranges::count(scenario.topics, name, &minibroker::TopicSettings::name) != 0)
+        mistakes.add(tables->place, in_quotes(name) + " cannot be both a topic and a table");
+    }
+  for (Variant& variant : scenario.variants) {
+    const Node workers = workers_of_variant(root, variant);
+    if (!workers.is_map())
+      mistakes.add(workers.place, "'workers' has to be a map: NAME: {join: ..., loop: ...}");
+    for (const Node::Entry& entry : workers.entries) {
+      if (scenario.steps.size() + to_string(entry.value).size() > written_out_max)
+        return mistakes.add(entry.place, "the workers have too many steps");
+      if (auto worker = WorkerParser(entry, variant.name, scenario, mistakes).parse())
+        variant.workers.push_back(std::move(*worker));
+    }
+  }
+  add_worker_properties(root, scenario, mistakes);
+  if (!scenario.steps.empty()) scenario.explore = {.actor_crashes = 1, .stalls = 1};
+}
+
+}  // namespace fencepost::scenario

@@ -1,0 +1,88 @@
+// Safety: each committed snapshot is the fold of a prefix of its input, that prefix never shrinks,
+// and the committed offset is never ahead of it. Progress: in the end, the prefix is the whole
+// input.
+#include "tools/scenario/properties/fold_ledger.h"
+
+namespace fencepost::scenario {
+
+namespace {
+
+// A `snapshot` or `store` belongs to its actor's last `consume` of a partition with the same index.
+std::set<FoldSource> fold_sources(const StepFacts& facts) {
+  std::map<std::string, std::string> groups;
+  std::map<std::pair<std::string, int>, FoldSource> consumed;
+  std::set<FoldSource> sources;
+  for (const Step& step : facts.scenario.steps) {
+    if (!step.runs_in(facts.variant)) continue;
+    const Verb verb = step.verb->id;
+    if (const auto group = step.arguments.text("group")) groups[step.actor] = *group;
+    if (verb == Verb::consume)
+      for (const TopicPartition& it : step.arguments.partitions("from"))
+        consumed[{step.actor, it.partition}] = {it, {}, groups[step.actor]};
+    if (verb != Verb::snapshot && verb != Verb::store) continue;
+    for (const TopicPartition& it :
+         step.arguments.partitions(verb == Verb::store ? "table" : "to")) {
+      const auto at =
+          consumed.find({step.actor, step.in_worker ? step.in_worker->partition : it.partition});
+      if (at != consumed.end()) sources.insert({at->second.input, it, at->second.group});
+    }
+  }
+  return sources;
+}
+
+class FoldProperty : public PropertyOf<FoldProperty> {
+ public:
+  explicit FoldProperty(bool is_progress) : is_progress_(is_progress) {}
+
+  void observe(const StepFacts& facts) override {
+    if (!std::exchange(has_sources_, true))
+      for (const FoldSource& it : fold_sources(facts)) ledgers_.emplace_back(it);
+    has_run_out_ = facts.deeds.have_scripts_run_out;
+    for (FoldLedger& it : ledgers_) it.observe(facts.cluster);
+  }
+
+  [[nodiscard]] std::optional<std::string> broken() const override {
+    for (const FoldLedger& it : ledgers_) {
+      if (!is_progress_ && it.wrong_snapshot()) return it.wrong_snapshot();
+      if (auto why = is_progress_ && !has_run_out_ ? it.missing() : it.skipped()) return why;
+    }
+    return std::nullopt;
+  }
+
+  [[nodiscard]] Evidence evidence() const override {
+    Evidence evidence(
+        {0, "snapshot", "snapshots"},
+        "produce some input, `fold` it, and write the state with `snapshot` or `store`",
+        {0, "input", "inputs"});
+    evidence.is_bypassed = true;
+    for (const FoldLedger& it : ledgers_) {
+      evidence.judged.count += it.snapshots();
+      evidence.of.count += it.inputs();
+      if (is_progress_ && has_run_out_ && it.missing()) evidence.unreadable = ran_out_text;
+      if (!it.unreadable().empty()) evidence.unreadable = it.unreadable();
+    }
+    return evidence;
+  }
+
+  void add_memory(Digest& digest) const override {
+    for (const FoldLedger& it : ledgers_) it.add_to(digest);
+  }
+
+ private:
+  bool is_progress_;
+  bool has_sources_ = false;
+  bool has_run_out_ = false;
+  std::vector<FoldLedger> ledgers_;
+};
+
+}  // namespace
+
+std::unique_ptr<Property> make_snapshots_fold_their_input() {
+  return std::make_unique<FoldProperty>(false);
+}
+
+std::unique_ptr<Property> make_every_input_is_folded() {
+  return std::make_unique<FoldProperty>(true);
+}
+
+}  // namespace fencepost::scenario

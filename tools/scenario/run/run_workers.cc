@@ -1,0 +1,79 @@
+#include "tools/scenario/run/run_workers.h"
+
+#include <algorithm>
+
+#include "protocol/base/text.h"
+#include "tools/scenario/workers/fair_run.h"
+
+namespace fencepost::scenario {
+
+const ClusterView& RunWorkers::look() {
+  if (!view_) view_ = engine_.watch.peek(engine_.scenario);
+  view_->tables = stepper().stage().tables().logs();
+  return *view_;
+}
+
+void RunWorkers::take_step(const TracedStep& traced, StepRun* run) {
+  StepReport report;
+  report.step = traced.step;
+  if (run == nullptr && traced.outcome != "NONE")
+    report.answer = {traced.outcome, traced.remark, {}};
+  else if (run == nullptr)
+    report.remark = traced.remark;
+  engine_.finish(report, run);
+  view_ = engine_.watch.view_for(engine_.scenario);
+}
+
+void RunWorkers::add_memory(StepReport& report) {
+  const Stage& stage = stepper().stage();
+  const auto show = [&](const std::string& name, const std::string& text) {
+    if (std::exchange(shown_memory_[name], text) != text) report.memory[name] = text;
+  };
+  for (const Instance& it : workers_.instances())
+    if (it.is_alive() || shown_memory_.contains(it.program->name))
+      show(it.program->name, it.memory_text(stage));
+  if (stage.tables().logs() == nullptr) return;
+  for (const minibroker::PartitionState& it : *stage.tables().logs()) {
+    const TopicPartition table{it.topic, it.index};
+    const auto rows = stage.tables().rows(table);
+    show("table " + to_string(table), to_string(map_node({rows.begin(), rows.end()})));
+  }
+}
+
+std::string RunWorkers::run_step(const Step& step) {
+  if (workers_.empty()) return {};
+  forget_view();
+  if (step.verb->id == Verb::await_workers) {
+    const WorkersEnd end = run_until_idle(workers_, *this, false);
+    return end.reason.empty() || workers_.turns(stepper().stage(), look()).empty()
+               ? ""
+               : "the workers never become idle: " + end.reason;
+  }
+  const std::vector<std::string> kinds = split_at(turn_choices, '|');
+  const Turn turn{
+      static_cast<TurnKind>(std::ranges::find(kinds, *step.arguments.text("kind")) - kinds.begin()),
+      workers_.index_of(step.actor),
+      static_cast<int>(step.arguments.integer("partition").value_or(0))};
+  std::vector<Turn> possible = workers_.turns(stepper().stage(), look());
+  for (const Turn& it : workers_.fault_turns(stepper().stage(), look())) possible.push_back(it);
+  if (std::ranges::count(possible, turn) == 0) {
+    std::string text = "this turn is not possible now; these are:";
+    for (const Turn& it : possible) text += " '" + turn_text(workers_, it) + "'";
+    return text;
+  }
+  if ((step.hold || step.lose_reply) && workers_.write_of(turn) == nullptr)
+    return "this turn writes nothing, so it cannot be held or lose its response";
+  workers_.take(turn, *this,
+                {step.hold         ? MessageFault::late_request
+                 : step.lose_reply ? MessageFault::lost_response
+                                   : MessageFault::none,
+                 step.hold.value_or("")});
+  return {};
+}
+
+WorkersEnd RunWorkers::run_to_end() {
+  forget_view();
+  return run_until_idle(workers_, *this, true);
+}
+
+}  // namespace fencepost::scenario

@@ -1,0 +1,86 @@
+#include "tools/scenario/workers/fair_run.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "protocol/base/text.h"
+
+namespace fencepost::scenario {
+
+namespace {
+
+// Each instance takes one turn, and then finishes its callback. False if none could.
+bool run_rotation(Workers& workers, WorkerHost& host) {
+  constexpr int steps_in_a_row_max = 100;  // a step may be retried for ever
+  bool has_moved = false;
+  for (std::size_t i = 0; i < workers.instances().size(); ++i)
+    for (int count = 0; count < steps_in_a_row_max && host.may_go_on(); ++count) {
+      const std::vector<Turn> turns = workers.turns(host.stepper().stage(), host.look());
+      const auto turn = std::ranges::find(turns, i, &Turn::instance);
+      if (turn == turns.end() || (count > 0 && turn->kind != TurnKind::step)) break;
+      const std::size_t before = host.trace.size();
+      workers.take(*turn, host);
+      has_moved = true;
+      if (host.trace.size() > before && host.trace[before].outcome != "NONE") break;
+    }
+  return has_moved;
+}
+
+bool has_pending_timeout(const Workers& workers, WorkerHost& host) {
+  const ClusterView& view = host.look();
+  std::map<std::string, std::size_t> members;
+  for (const Instance& it : workers.instances())
+    members[it.program->worker.group] += it.is_member(host.stepper().stage(), view) ? 1U : 0U;
+  for (const auto& [id, count] : members)
+    if (const minibroker::GroupState* group = view.group(id);
+        group != nullptr &&
+        (group->members.size() > count || (count > 0 && group->state != "Stable")))
+      return true;
+  return !view.gaps.empty() || std::ranges::any_of(view.transactions, is_unfinished);
+}
+
+WorkersEnd cycle_since(std::size_t first, const WorkerHost& host) {
+  std::vector<std::string> lines;
+  for (const TracedStep& it : std::span(host.trace).subspan(first)) lines.push_back(to_string(it));
+  return {WorkersEnd::Kind::stuck,
+          "this cycle repeats for ever, without progress:\n  " + fencepost::join(lines, "\n  ")};
+}
+
+WorkersEnd idle_or_exited(const Workers& workers) {
+  for (const Instance& it : workers.instances()) {
+    const auto serves_its_group = [&it](const Instance& other) {
+      return other.is_alive() && other.program->worker.group == it.program->worker.group;
+    };
+    if (std::ranges::none_of(workers.instances(), serves_its_group))
+      return {WorkersEnd::Kind::stuck,
+              fmt::format("{} has exited{}, and no instance is left", it.program->name,
+                          it.last_error.empty() ? "" : " after " + it.last_error)};
+  }
+  return {};
+}
+
+}  // namespace
+
+WorkersEnd run_until_idle(Workers& workers, WorkerHost& host, bool is_final) {
+  constexpr int rotations_max = 5000;
+  std::map<std::uint64_t, std::size_t> seen;  // with the length of the trace
+  std::set<std::uint64_t> waited_in;
+  for (int rotation = 0; rotation < rotations_max; ++rotation) {
+    const std::uint64_t key = workers.key(host.stepper().stage(), host.look(), false);
+    const auto [earlier, is_new] = seen.emplace(key, host.trace.size());
+    if (is_new && run_rotation(workers, host)) continue;
+    if (!host.may_go_on()) return {WorkersEnd::Kind::unknown};
+    if (!is_final || !has_pending_timeout(workers, host) || !waited_in.insert(key).second)
+      return is_new ? idle_or_exited(workers) : cycle_since(earlier->second, host);
+    constexpr Duration pause = std::chrono::seconds(8);
+    for (Duration waited{};
+         waited < workers.longest_timeout() && has_pending_timeout(workers, host); waited += pause)
+      workers.pass_time(pause, host);
+    seen.clear();
+  }
+  return {WorkersEnd::Kind::unknown,
+          fmt::format("the workers are still busy after {} rounds", rotations_max)};
+}
+
+}  // namespace fencepost::scenario

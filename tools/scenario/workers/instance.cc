@@ -1,0 +1,84 @@
+#include "tools/scenario/workers/instance.h"
+
+#include <algorithm>
+
+#include "protocol/base/text.h"
+
+namespace fencepost::scenario {
+
+InstanceProgram::InstanceProgram(const Scenario& scenario, const Variant& variant,
+                                 const Worker& its_worker, std::string its_name)
+    : worker(its_worker), name(std::move(its_name)) {
+  for (const Step& step : scenario.steps) {
+    if (!step.in_worker || step.actor != name || !step.runs_in(variant.name)) continue;
+    callbacks.at(static_cast<std::size_t>(step.in_worker->callback)).push_back(&step);
+    has_conditions |= step.in_worker->when != WorkerPlace::When::always;
+    captures_generation |= step.arguments.text("member") == "assigned";
+  }
+}
+
+const Step& InstanceProgram::client_step(Verb verb) const {
+  const auto at =
+      std::ranges::find(steps(Callback::client), verb, [](const Step* it) { return it->verb->id; });
+  CHECK(at != steps(Callback::client).end());
+  return **at;
+}
+
+bool InstanceProgram::always_runs(Callback callback, Verb verb) const {
+  return std::ranges::any_of(steps(callback), [verb](const Step* it) {
+    return it->verb->id == verb && it->in_worker->when == WorkerPlace::When::always;
+  });
+}
+
+std::vector<int> Instance::owned() const {
+  std::vector<int> partitions;
+  for (std::size_t i = 0; i < flows.size(); ++i)
+    if (flows[i].is_owned) partitions.push_back(static_cast<int>(i));
+  return partitions;
+}
+
+std::pair<std::string, std::int32_t> Instance::identity(const Stage& stage) const {
+  if (!is_alive()) return {"", -1};
+  const Actor& own = actor(stage);
+  const std::string& group = program->worker.group;
+  if (const auto it = own.consumers.find(group); it != own.consumers.end() && it->second.epoch > 0)
+    return {it->second.member_id, it->second.epoch};
+  if (const auto it = own.members.find(group); it != own.members.end())
+    return {it->second->member_id(), it->second->generation()};
+  return {"", -1};
+}
+
+std::vector<int> Instance::assignment(const Stage& stage) const {
+  std::vector<int> partitions;
+  if (identity(stage).first.empty()) return partitions;
+  const Actor& own = actor(stage);
+  const Worker& worker = program->worker;
+  for (const TopicPartition& it : program->has_protocol(Worker::Protocol::consumer)
+                                      ? own.consumers.at(worker.group).assignment
+                                      : own.members.at(worker.group)->assignment())
+    if (it.partition < worker.partitions) partitions.push_back(it.partition);
+  std::ranges::sort(partitions);
+  return partitions;
+}
+
+bool Instance::is_member(const Stage& stage, const ClusterView& view) const {
+  const minibroker::GroupState* group = view.group(program->worker.group);
+  return group != nullptr && std::ranges::count(group->members, identity(stage).first) != 0;
+}
+
+std::string Instance::memory_text(const Stage& stage) const {
+  if (!is_alive()) return "not running";
+  std::vector<std::string> parts;
+  for (std::size_t i = 0; i < flows.size(); ++i) {
+    const KeyedState& state = actor(stage).state_of(static_cast<int>(i));
+    if (!flows[i].is_owned && state.rows.empty()) continue;
+    std::string& part = parts.emplace_back(program->worker.input + "-" + std::to_string(i));
+    if (!flows[i].is_owned) part += " (not assigned)";
+    if (const auto position = flows[i].progress.position; position >= 0)
+      part += " at " + std::to_string(*position);
+    if (!state.rows.empty()) part += ": " + to_string(state.shown());
+  }
+  return parts.empty() ? "no partitions" : fencepost::join(parts, "; ");
+}
+
+}  // namespace fencepost::scenario

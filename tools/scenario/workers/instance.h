@@ -1,0 +1,108 @@
+// One process of a worker, as a plain value. Its connections, producers and state are in the actor
+// of the same name. No coroutine outlives a turn, so a search can copy every state.
+#pragma once
+
+#include <array>
+#include <bitset>
+
+#include "tools/scenario/properties/cluster_view.h"
+#include "tools/scenario/stage/stage.h"
+
+namespace fencepost::scenario {
+
+// The steps of one instance.
+struct InstanceProgram {
+  InstanceProgram(const Scenario& scenario, const Variant& variant, const Worker& its_worker,
+                  std::string its_name);
+
+  [[nodiscard]] const std::vector<const Step*>& steps(Callback callback) const {
+    return callbacks.at(static_cast<std::size_t>(callback));
+  }
+  [[nodiscard]] const Step& client_step(Verb verb) const;
+  [[nodiscard]] const Step& turn_step(TurnKind kind) const {
+    return *steps(Callback::client).at(static_cast<std::size_t>(kind));
+  }
+  [[nodiscard]] const Step& leave_step() const { return *steps(Callback::client).back(); }
+  // Whether the callback has a step with this verb that runs every time.
+  [[nodiscard]] bool always_runs(Callback callback, Verb verb) const;
+  [[nodiscard]] bool reloads_state() const {
+    return always_runs(Callback::on_assigned, Verb::recover) ||
+           always_runs(Callback::on_assigned, Verb::load);
+  }
+  [[nodiscard]] int producer_of(int partition) const {
+    return worker.has_producer_per_partition ? partition : 0;
+  }
+  [[nodiscard]] bool has_protocol(Worker::Protocol protocol) const {
+    return worker.protocol == protocol;
+  }
+
+  const Worker& worker;
+  std::string name;
+  std::array<std::vector<const Step*>, callback_names.size() + 1> callbacks;
+  bool has_conditions = false;  // a step has `when`
+  bool captures_generation = false;
+};
+
+// How far an instance has read a partition.
+struct ReadProgress {
+  std::optional<std::int64_t> position;     // nothing: the committed offset has to be fetched
+  std::optional<std::int64_t> uncommitted;  // what `offsets: consumed` would commit
+  Consumed batch;                           // of the current round of the loop
+  Consumed buffer;                          // since on_timer last ran
+};
+
+// The work on one partition.
+struct PartitionFlow {
+  bool is_owned = false;
+  bool is_kept = false;  // the running on_revoked or on_lost has said `keep`
+  std::bitset<callback_names.size()> has_run;
+  ReadProgress progress;
+  // What `rewind` and `rollback` restore.
+  ReadProgress saved_progress;
+  KeyedState saved_state;
+};
+
+// A step that is still to run, or the end of a callback.
+struct AgendaItem {
+  const Step* step = nullptr;
+  Callback callback = Callback::loop;
+  int partition = 0;
+  bool is_cut_short = false;  // of an end: steps before it were dropped
+};
+
+struct Instance {
+  enum class Life { down, running, stopping, exited };
+  enum class Standing {
+    settled,
+    doubtful,   // the group has refused a commit, so the next poll asks it first
+    must_join,  // under the consumer protocol, also to report a revocation
+    joining,    // its JoinGroup waits for the other members
+  };
+
+  const InstanceProgram* program = nullptr;
+  Life life = Life::down;
+  std::optional<Life> ending = {};  // what it becomes at the end of this turn
+  Standing standing = Standing::settled;
+  bool is_evicted = false;  // and knows it
+  int join_rank = 0;        // among those that are joining
+  std::vector<PartitionFlow> flows = {};
+  std::vector<AgendaItem> agenda = {};  // empty at a poll
+  std::optional<Instant> recovery_deadline = {};
+  std::optional<std::int32_t> sequence_in_doubt = {};  // of the step whose reaction is running
+  std::string last_error = {};
+
+  [[nodiscard]] bool is_alive() const { return life == Life::running || life == Life::stopping; }
+  // Only a living instance has one.
+  [[nodiscard]] Actor& actor(const Stage& stage) const { return *stage.actors().at(program->name); }
+  [[nodiscard]] std::vector<int> owned() const;
+  // The member id and generation that its client has; empty and -1 outside a group.
+  [[nodiscard]] std::pair<std::string, std::int32_t> identity(const Stage& stage) const;
+  // The indexes of the partitions that its group last gave it.
+  [[nodiscard]] std::vector<int> assignment(const Stage& stage) const;
+  // Whether the coordinator lists it.
+  [[nodiscard]] bool is_member(const Stage& stage, const ClusterView& view) const;
+  // "in-0 at 2: {a: 2(0-1)@2}"
+  [[nodiscard]] std::string memory_text(const Stage& stage) const;
+};
+
+}  // namespace fencepost::scenario

@@ -1,0 +1,63 @@
+// Reduces a state with workers to what decides its future. Epochs, generations, aborted batches and
+// the time only ever grow, so a worker that goes round without progress would never repeat a state.
+// Here they count only as far as a broker or a reader can tell them apart.
+#pragma once
+
+#include <span>
+
+#include "protocol/base/digest.h"
+#include "tools/scenario/workers/instance.h"
+
+namespace fencepost::scenario {
+
+// A write that its sender has given up on.
+struct LateMessage {
+  std::string name;
+  std::uint64_t sender = 0;  // its key when it sent the message
+  client::ProducerIdentity producer;
+  std::string group;
+  std::pair<std::string, std::int32_t> member;
+};
+
+// What a file makes significant.
+struct KeyRules {
+  KeyRules(const Scenario& scenario, const Variant& variant);
+
+  std::set<std::string> named_ids;  // the transactional ids without $unique
+  std::set<std::string> consumed;   // topics whose offsets matter
+  std::set<std::string> inspected;  // topics that the script reads or changes
+  std::set<std::string> stores;     // topics and tables of which only the last values matter
+  std::set<std::string> symmetric;  // workers whose instances are interchangeable
+  bool reads_aborted = false;
+  // Of one record in a log. It is one more than the script writes, so a duplicate always shows.
+  std::int64_t copies_max = 2;
+};
+
+class StateKey {
+ public:
+  StateKey(const KeyRules& rules, const Stage& stage, const ClusterView& view)
+      : rules_(rules), stage_(stage), view_(view) {}
+
+  std::uint64_t of(const Instance& instance);
+  std::uint64_t of(std::span<const Instance> instances, std::span<const LateMessage> late,
+                   bool uses_symmetry);
+
+ private:
+  void add_epoch(Digest& digest, client::ProducerIdentity identity,
+                 bool is_in_transaction = true) const;
+  void add_member(Digest& digest, const std::string& group_id,
+                  const std::pair<std::string, std::int32_t>& member) const;
+  void add_flow(Digest& digest, const Instance& instance, int partition) const;
+  void add_recovery(Digest& digest, const Instance& instance) const;
+  void add_coordinators(Digest& digest);
+  void add_log(Digest& digest, const minibroker::PartitionState& log);
+
+  const KeyRules& rules_;
+  const Stage& stage_;
+  const ClusterView& view_;
+  std::map<std::int64_t, std::int64_t> owners_;  // stand for producer ids; 0 if nobody has the id
+};
+
+void add_state(Digest& digest, const KeyedState& state);
+
+}  // namespace fencepost::scenario

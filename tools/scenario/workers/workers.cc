@@ -1,0 +1,238 @@
+#include "tools/scenario/workers/workers.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <numeric>
+
+#include "protocol/base/text.h"
+#include "tools/scenario/properties/log_cursor.h"
+
+namespace fencepost::scenario {
+
+namespace {
+
+bool has_unstable_offset(const Step& step, const TopicPartition& partition,
+                         const ClusterView& view) {
+  const minibroker::GroupState* group = view.group(step.arguments.text("group").value_or(""));
+  return group != nullptr && step.arguments.boolean("require_stable").value_or(true) &&
+         std::ranges::any_of(group->offsets, [&](const minibroker::CommittedOffset& it) {
+           return it.is_pending && it.topic == partition.topic &&
+                  it.partition == partition.partition;
+         });
+}
+
+bool has_input(const Step& consume, std::int64_t position, const minibroker::PartitionState& log) {
+  if (position < log.log_start_offset || position > log.log_end_offset) return true;
+  const bool reads_all = consume.arguments.text("isolation") == "read_uncommitted";
+  const std::int64_t end = reads_all ? log.high_watermark : log.last_stable_offset;
+  auto batch =
+      std::ranges::lower_bound(log.batches, position, {}, &minibroker::BatchSummary::last_offset);
+  for (; batch != log.batches.end() && batch->base_offset < end; ++batch)
+    if (!batch->records.empty() && (reads_all || is_committed_data(*batch))) return true;
+  return false;
+}
+
+bool is_next_step_blocked(const Instance& instance, const Stage& stage, const ClusterView& view) {
+  const Step& step = *instance.agenda.front().step;
+  if (step.verb->id == Verb::offset_fetch)
+    return std::ranges::any_of(
+        step.arguments.partitions("partitions"),
+        [&](const TopicPartition& it) { return has_unstable_offset(step, it, view); });
+  const std::optional<std::int64_t> target = instance.actor(stage).instance.recovery_target;
+  if (!target || (instance.recovery_deadline && *instance.recovery_deadline <= stage.now()))
+    return false;
+  const minibroker::PartitionState* log =
+      view.log_or_table(step.arguments.partitions("from").front());
+  return log == nullptr || log->last_stable_offset < *target;
+}
+
+std::vector<int> partitions_with_buffer(const Instance& instance) {
+  std::vector<int> partitions;
+  for (std::size_t i = 0; i < instance.flows.size(); ++i)
+    if (!instance.flows[i].progress.buffer.records.empty())
+      partitions.push_back(static_cast<int>(i));
+  return partitions;
+}
+
+bool can_end_round(const Instance& it, std::span<const Instance> all, const Stage& stage,
+                   const ClusterView& view) {
+  return it.standing == Instance::Standing::joining && !awaits_other_member(it, all, stage, view);
+}
+
+}  // namespace
+
+Workers::Workers(const Scenario& scenario, const Variant& variant) {
+  if (variant.workers.empty()) return;
+  auto plan = std::make_shared<Plan>(Plan{{scenario, variant}, time_to_decide(scenario)});
+  for (const Worker& worker : variant.workers)
+    for (const std::string& name : worker.instances)
+      plan->programs.emplace_back(scenario, variant, worker, name);
+  for (const InstanceProgram& it : plan->programs) instances_.push_back({&it});
+  plan_ = std::move(plan);
+}
+
+std::size_t Workers::index_of(const std::string& name) const {
+  const auto at = std::ranges::find(plan_->programs, name, &InstanceProgram::name);
+  return static_cast<std::size_t>(at - plan_->programs.begin());
+}
+
+// A consumer may poll before its heartbeat has told it of a rebalance, so both turns are possible.
+void Workers::add_turns(std::size_t index, const Stage& stage, const ClusterView& view,
+                        std::vector<Turn>& list) const {
+  const Instance& it = instances_[index];
+  if (it.life == Instance::Life::down) list.push_back({TurnKind::start, index});
+  if (!it.is_alive()) return;
+  if (!it.agenda.empty())
+    return list.push_back(
+        {is_next_step_blocked(it, stage, view) ? TurnKind::wait : TurnKind::step, index});
+  if (has_group_news(it, stage, view)) list.push_back({TurnKind::rebalance, index});
+  if (it.standing != Instance::Standing::settled) return;
+  if (!partitions_with_buffer(it).empty()) list.push_back({TurnKind::timer, index});
+  const Step& consume = *it.program->steps(Callback::loop).front();
+  for (const int partition : it.owned()) {
+    const TopicPartition input{it.program->worker.input, partition};
+    const auto position = it.flows[static_cast<std::size_t>(partition)].progress.position;
+    const minibroker::PartitionState* log = view.log_or_table(input);
+    if (!position && has_unstable_offset(consume, input, view))
+      list.push_back({TurnKind::wait, index});
+    else if (log != nullptr && (!position || has_input(consume, *position, *log)))
+      list.push_back({TurnKind::poll, index, partition});
+  }
+}
+
+bool Workers::is_ending_round(const Stage& stage, const ClusterView& view) const {
+  return std::ranges::any_of(
+      instances_, [&](const Instance& it) { return can_end_round(it, instances_, stage, view); });
+}
+
+std::vector<Turn> Workers::turns(const Stage& stage, const ClusterView& view) const {
+  std::vector<Turn> list;
+  for (std::size_t i = 0; i < instances_.size(); ++i)
+    if (can_end_round(instances_[i], instances_, stage, view))
+      list.push_back({TurnKind::rebalance, i});
+  if (!list.empty()) return list;
+  for (std::size_t i = 0; i < instances_.size(); ++i) add_turns(i, stage, view, list);
+  // A timeout while a running instance could move is a fault, for which the budget has `clock`.
+  const auto is_work = [](const Turn& it) {
+    return it.kind != TurnKind::wait && it.kind != TurnKind::start;
+  };
+  if (std::ranges::any_of(list, is_work))
+    std::erase_if(list, [](const Turn& it) { return it.kind == TurnKind::wait; });
+  std::ranges::sort(list);
+  list.erase(std::unique(list.begin(), list.end()), list.end());
+  return list;
+}
+
+// A coordinator keeps a member whose JoinGroup waits, so a fault there equals one after the join.
+std::vector<Turn> Workers::fault_turns(const Stage& stage, const ClusterView& view) const {
+  std::vector<Turn> list;
+  for (std::size_t i = 0; i < instances_.size(); ++i) {
+    const Instance& it = instances_[i];
+    if (!it.is_alive() || it.standing == Instance::Standing::joining) continue;
+    if (it.is_member(stage, view)) list.push_back({TurnKind::stall, i});
+    if (it.agenda.empty()) list.push_back({TurnKind::stop, i});
+    list.push_back({TurnKind::crash, i});
+  }
+  return list;
+}
+
+const Step* Workers::write_of(const Turn& turn) const {
+  if (turn.kind != TurnKind::step) return nullptr;
+  const Step* step = instances_[turn.instance].agenda.front().step;
+  const bool writes = step->verb->effect == Effect::writes ||
+                      step->verb->effect == Effect::markers || step->verb->duty == Duty::write;
+  return writes ? step : nullptr;
+}
+
+void Workers::take(const Turn& turn, WorkerHost& host, const TurnFault& fault) {
+  Instance& instance = instances_.at(turn.instance);
+  Membership membership(instances_, host);
+  if (turn.kind == TurnKind::rebalance)
+    membership.rebalance(instance);
+  else if (turn.kind == TurnKind::stall)
+    membership.stall(instance);
+  else if (turn.kind == TurnKind::crash)
+    membership.crash(instance);
+  else if (turn.kind == TurnKind::wait)
+    wait(turn, host);
+  else
+    run_callbacks(turn, host, fault);
+  // Nobody sees a process that has started and sent nothing, so it goes on to join.
+  if (turn.kind == TurnKind::start && instance.agenda.empty() &&
+      instance.standing == Instance::Standing::must_join)
+    membership.rebalance(instance);
+  if (host.stepper().stage().now() - last_heartbeat_ > std::chrono::seconds(2)) pass_time({}, host);
+}
+
+void Workers::run_callbacks(const Turn& turn, WorkerHost& host, const TurnFault& fault) {
+  Instance& instance = instances_[turn.instance];
+  const InstanceProgram& program = *instance.program;
+  Stage& stage = host.stepper().stage();
+  const Actor& actor = stage.actor(program.name);
+  CallbackRunner runner(instance, host);
+  if (turn.kind == TurnKind::start) {
+    std::vector<int> all(static_cast<std::size_t>(program.worker.partitions));
+    std::iota(all.begin(), all.end(), 0);
+    instance.life = Instance::Life::running;
+    instance.flows.resize(all.size());
+    host.note_end({&program.turn_step(turn.kind), "NONE", "starts"});
+    runner.schedule(Callback::on_start, all);
+    if (program.has_protocol(Worker::Protocol::none))
+      runner.take_over(all);
+    else
+      instance.standing = Instance::Standing::must_join;
+  } else if (turn.kind == TurnKind::stop) {
+    instance.life = Instance::Life::stopping;
+    host.note_end({&program.turn_step(turn.kind), "NONE", "begins to shut down"});
+    runner.schedule(Callback::on_revoked, instance.owned());
+  } else if (turn.kind == TurnKind::timer) {
+    runner.schedule(Callback::on_timer, partitions_with_buffer(instance));
+  } else {
+    if (turn.kind == TurnKind::poll) runner.schedule(Callback::loop, {turn.partition});
+    if (fault.kind == MessageFault::late_request)
+      late_.push_back(
+          {fault.name, StateKey(plan_->rules, stage, host.look()).of(instance),
+           actor.sessions.empty() ? client::ProducerIdentity() : actor.sessions.back()->identity(),
+           program.worker.group, instance.identity(stage)});
+    runner.run_next_step(fault);
+    if (!host.stepper().is_late(fault.name)) note_release(fault.name);
+  }
+  Membership(instances_, host).go_on(instance);
+}
+
+void Workers::wait(const Turn& turn, WorkerHost& host) {
+  const Instance& instance = instances_[turn.instance];
+  const Stage& stage = host.stepper().stage();
+  const Instant began = stage.now();
+  const auto is_over = [&] { return std::ranges::count(turns(stage, host.look()), turn) == 0; };
+  Membership(instances_, host)
+      .pass_time(
+          instance.recovery_deadline ? *instance.recovery_deadline - began : longest_timeout(),
+          is_over);
+  const std::optional<std::int64_t> target = instance.actor(stage).instance.recovery_target;
+  host.note_end({&instance.program->turn_step(TurnKind::wait), "NONE",
+                 fmt::format("waits {}s for {}", to_milliseconds(stage.now() - began) / 1000,
+                             target ? fmt::format("its recovery to reach offset {}", *target)
+                                    : "a stable offset")});
+}
+
+void Workers::pass_time(Duration duration, WorkerHost& host) {
+  if (empty()) return host.stepper().stage().world().advance(duration);
+  Membership(instances_, host).pass_time(duration);
+  last_heartbeat_ = host.stepper().stage().now();
+}
+
+void Workers::note_release(const std::string& name) {
+  std::erase_if(late_, [&name](const LateMessage& it) { return it.name == name; });
+}
+
+std::string turn_text(const Workers& workers, const Turn& turn) {
+  const Step& step = workers.instances()[turn.instance].program->turn_step(turn.kind);
+  return step.actor + ".turn: " +
+         (turn.partition == 0
+              ? step.source
+              : fmt::format("{{kind: {}, partition: {}}}", step.source, turn.partition));
+}
+
+}  // namespace fencepost::scenario

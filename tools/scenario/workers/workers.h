@@ -1,0 +1,66 @@
+// The instances of all workers of a variant: which turns they can take, and taking one. `run` gives
+// them turns in a fair order, and `explore` in every order. A copy continues independently.
+#pragma once
+
+#include "tools/scenario/workers/membership.h"
+#include "tools/scenario/workers/state_key.h"
+
+namespace fencepost::scenario {
+
+struct Turn {
+  TurnKind kind = TurnKind::step;
+  std::size_t instance = 0;
+  int partition = 0;  // of a poll
+  auto operator<=>(const Turn&) const = default;
+};
+
+class Workers {
+ public:
+  // Both must outlive it.
+  Workers(const Scenario& scenario, const Variant& variant);
+
+  [[nodiscard]] bool empty() const { return instances_.empty(); }
+  [[nodiscard]] const std::vector<Instance>& instances() const { return instances_; }
+  [[nodiscard]] std::size_t index_of(const std::string& name) const;
+  // The possible turns without faults, sorted. Empty when all instances are idle.
+  [[nodiscard]] std::vector<Turn> turns(const Stage& stage, const ClusterView& view) const;
+  [[nodiscard]] std::vector<Turn> fault_turns(const Stage& stage, const ClusterView& view) const;
+  // Whether a rebalance is about to end. Nothing else should happen before the next turn.
+  [[nodiscard]] bool is_ending_round(const Stage& stage, const ClusterView& view) const;
+  // The step of the turn if it writes to Kafka or a table, and nullptr otherwise.
+  [[nodiscard]] const Step* write_of(const Turn& turn) const;
+
+  // The turn has to be possible, and a fault needs a write.
+  void take(const Turn& turn, WorkerHost& host, const TurnFault& fault = {});
+  // Lets time pass, in which the instances send heartbeats and do nothing else.
+  void pass_time(Duration duration, WorkerHost& host);
+  void note_release(const std::string& name);
+  [[nodiscard]] Duration longest_timeout() const { return plan_->longest_timeout; }
+  // Equal for states from which the same can happen.
+  [[nodiscard]] std::uint64_t key(const Stage& stage, const ClusterView& view,
+                                  bool uses_symmetry = true) const {
+    return StateKey(plan_->rules, stage, view).of(instances_, late_, uses_symmetry);
+  }
+
+ private:
+  struct Plan {
+    KeyRules rules;
+    Duration longest_timeout;
+    std::vector<InstanceProgram> programs = {};
+  };
+
+  void add_turns(std::size_t index, const Stage& stage, const ClusterView& view,
+                 std::vector<Turn>& list) const;
+  void run_callbacks(const Turn& turn, WorkerHost& host, const TurnFault& fault);
+  void wait(const Turn& turn, WorkerHost& host);
+
+  std::shared_ptr<const Plan> plan_;
+  std::vector<Instance> instances_;
+  std::vector<LateMessage> late_;
+  Instant last_heartbeat_ = {};
+};
+
+// As a step writes it: "W1.turn: step".
+std::string turn_text(const Workers& workers, const Turn& turn);
+
+}  // namespace fencepost::scenario
