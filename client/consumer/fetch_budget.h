@@ -24,18 +24,24 @@ struct FetchBudget {
   const StreamBuffer* overdrawn_by = nullptr;
   Instant overdrawn_until{};
   std::function<void()> on_release;
+  // The readers are slower than the brokers: from an overdraft until most of the memory is free.
+  bool is_contended = false;
 
   [[nodiscard]] std::size_t room_to_fetch() const {
     const std::size_t limit = bytes_max - bytes_max / 4;
     return limit - std::min(limit, held + reserved);
   }
   [[nodiscard]] bool allows_prefetch() const { return held < bytes_max / 2; }
+  // Whether streams that have nothing may still fetch single batches without waiting for each
+  // other.
+  [[nodiscard]] bool has_spare() const { return held < bytes_max - bytes_max / 8; }
   [[nodiscard]] bool allows_decompression(Instant now) const {
     return held < bytes_max || overdrawn_by == nullptr || now >= overdrawn_until;
   }
   void release(std::size_t bytes) {
     if (bytes == 0) return;
     held -= bytes;
+    if (held < bytes_max / 4) is_contended = false;
     on_release();
   }
 };

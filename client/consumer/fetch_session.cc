@@ -2,8 +2,10 @@
 // begins one, the epochs of an open session count from 1 and skip 0 when they run over.
 #include "client/consumer/fetch_session.h"
 
+#include <algorithm>
 #include <limits>
 #include <utility>
+#include <vector>
 
 namespace fencepost::client {
 
@@ -90,6 +92,7 @@ void FetchSession::forget(const TopicPartition& partition) {
 void FetchSession::fill_changes(const TopicPartition& last, FetchRequest* request) {
   was_incremental_ = id_ != 0 && epoch_ != first_epoch && was_by_name_ == needs_topic_names();
   was_by_name_ = needs_topic_names();
+  std::vector<const Partitions::value_type*> listed;
   for (const TopicPartition& partition : std::exchange(changed_, {})) {
     const auto now = wanted_.find(partition);
     const auto before = sent_.find(partition);
@@ -101,7 +104,7 @@ void FetchSession::fill_changes(const TopicPartition& last, FetchRequest* reques
     } else if (before == sent_.end() || before->second != now->second) {
       if (before != sent_.end() && before->second.topic_id != now->second.topic_id)
         was_incremental_ = false;
-      ask_for(partition, now->second, request);
+      listed.push_back(&*now);
       sent_[partition] = now->second;
     }
   }
@@ -109,10 +112,13 @@ void FetchSession::fill_changes(const TopicPartition& last, FetchRequest* reques
     epoch_ = first_epoch;
     request->topics.clear();
     request->forgotten_topics_data.clear();
-    const auto first = wanted_.upper_bound(last);
-    for (auto it = first; it != wanted_.end(); ++it) ask_for(it->first, it->second, request);
-    for (auto it = wanted_.begin(); it != first; ++it) ask_for(it->first, it->second, request);
+    listed.clear();
+    for (const auto& it : wanted_) listed.push_back(&it);
   }
+  std::ranges::stable_sort(listed, {}, [&last](const auto* it) {
+    return std::pair(it->second.turn, it->first <= last);
+  });
+  for (const auto* it : listed) ask_for(it->first, it->second, request);
   request->session_id = id_;
   request->session_epoch = epoch_;
 }

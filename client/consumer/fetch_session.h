@@ -21,6 +21,7 @@ class FetchSession {
     std::int32_t current_leader_epoch = -1;
     std::int32_t last_fetched_epoch = -1;
     std::int32_t partition_max_bytes = 1 << 20;
+    std::uint64_t turn = 0;  // fill_changes() lists the lowest first
     bool operator==(const Wanted&) const = default;
   };
   using Partitions = std::map<TopicPartition, Wanted>;
@@ -34,8 +35,8 @@ class FetchSession {
   // request costs only as much as its changes.
   void want(const TopicPartition& partition, const Wanted& wanted);
   void forget(const TopicPartition& partition);
-  // A full request lists the partitions after `last` first, so that a size limit does not always
-  // hit the same ones.
+  // A broker fills its response in the order in which partitions entered the session. Among equal
+  // turns, those after `last` come first.
   void fill_changes(const TopicPartition& last, protocol::FetchRequest* request);
   bool wants_nothing() const { return wanted_.empty(); }
   // Whether a wanted topic has no id, so that the request needs a version with names.

@@ -20,7 +20,7 @@ class PendingPoll {
       : stream_(stream),
         fetcher_(*stream.fetcher),
         place_(fetcher_.polls.insert(fetcher_.polls.end(), &stream.news)) {
-    stream.is_polling = true;
+    stream.is_polling = stream.was_polled = true;
     stream.is_deferred = false;
     if (stream.leader != nullptr) stream.leader->note_demand(stream);
   }

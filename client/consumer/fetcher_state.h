@@ -42,6 +42,7 @@ struct FetcherState : std::enable_shared_from_this<FetcherState> {
   std::list<Event*> polls;
   std::list<Event*> memory_waiters;  // the polls that wait to decompress, oldest first
   std::list<StreamState*> paused;    // with their buffers, oldest first
+  std::uint64_t last_turn = 0;
   bool is_stopped = false;
   int running = 0;
   Event idle;  // set while no coroutine runs
@@ -82,8 +83,10 @@ struct StreamState : std::enable_shared_from_this<StreamState> {
   bool is_answered = false;    // a response has covered it since then
   bool is_deferred = false;    // memory is short: fetch nothing before the next poll()
   std::optional<std::list<StreamState*>::iterator> pause;  // its place in FetcherState::paused
-  std::optional<std::list<StreamState*>::iterator> turn;   // its place among those with a backlog
+  std::uint64_t turn = ++fetcher->last_turn;  // lowest for the least recently served stream
   bool awaits_turn = false;
+  bool is_in_turn = false;  // its reader has not finished what was fetched
+  bool was_polled = false;
   bool is_polling = false;
   bool is_woken = false;
   bool needs_fresh_lookup = false;

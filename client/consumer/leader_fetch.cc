@@ -77,7 +77,10 @@ void LeaderFetch::detach(StreamState& stream) {
 }
 
 void LeaderFetch::note_demand(StreamState& stream) {
-  if (!stream.is_in_session && has_room(stream)) enqueue(stream);
+  if (stream.buffer.fetched_bytes() == 0 && std::exchange(stream.is_in_turn, false))
+    move_to_back(stream);
+  const bool wants_overdraft = turns_.is_for_overdraft && may_overdraw(stream);
+  if (!stream.is_in_session && (has_room(stream) || wants_overdraft)) enqueue(stream);
   if (stream.is_polling) note_free_memory();
 }
 
@@ -113,10 +116,8 @@ asio::awaitable<void> LeaderFetch::round() {
   fetcher_.evict_paused();
   follow_metadata();
   update_session();
-  if (std::exchange(turns_.assigned_in_round, round_) != round_ || session_.wants_nothing()) {
-    assign_turns();
-    update_session();
-  }
+  review_turns();
+  update_session();
   if (stream_count_ == 0) co_return;
   if (session_.wants_nothing() && unvalidated_.empty()) {
     co_await work_.wait();
@@ -128,7 +129,9 @@ asio::awaitable<void> LeaderFetch::round() {
     co_await fetch(*allowance);
   } else {
     const Instant until = fetcher_.now() + overdraft_delay;
+    awaits_memory_ = true;
     co_await wait_until(work_, fetcher_.cluster.clock(), until);
+    awaits_memory_ = false;
   }
 }
 
@@ -149,6 +152,9 @@ void LeaderFetch::follow_metadata() {
 }
 
 void LeaderFetch::update_session() {
+  const std::int32_t bytes_max = partition_share();
+  if (std::exchange(turns_.partition_bytes, bytes_max) != bytes_max)
+    for (const auto& [turn, stream] : turns_.queue) changed_.insert(stream->cursor.partition());
   for (const TopicPartition& partition : std::exchange(changed_, {})) {
     StreamState* stream = stream_of(partition);
     if (stream == nullptr) continue;
@@ -157,8 +163,10 @@ void LeaderFetch::update_session() {
       continue;
     }
     const bool is_wanted = has_room(*stream);
+    FetchSession::Wanted wanted = stream->cursor.wanted(bytes_max);
+    wanted.turn = stream->turn;
     if (is_wanted)
-      session_.want(partition, stream->cursor.wanted(fetcher_.options.partition_bytes_max));
+      session_.want(partition, wanted);
     else
       session_.forget(partition);
     if (std::exchange(stream->is_in_session, is_wanted) == is_wanted) continue;
@@ -223,20 +231,21 @@ std::size_t LeaderFetch::response_share() const {
                                  quota_bytes_max_);
 }
 
+bool LeaderFetch::needs_overdraft() const {
+  return short_since_ && fetcher_.now() >= *short_since_ + overdraft_delay && granted_bytes() == 0;
+}
+
 std::optional<LeaderFetch::Allowance> LeaderFetch::allow() {
-  const FetchBudget& budget = fetcher_.budget;
-  const std::size_t share = response_share();
-  const auto useful =
-      std::min(share, static_cast<std::size_t>(std::max(fetcher_.options.partition_bytes_max, 1)));
-  if (budget.room_to_fetch() >= useful) {
+  if (const std::size_t bytes = granted_bytes(); bytes > 0) {
     short_since_.reset();
-    return Allowance{std::min(share, budget.room_to_fetch())};
+    return Allowance{bytes};
   }
   const Instant now = fetcher_.now();
   if (!short_since_.has_value()) short_since_ = now;
-  if (now < *short_since_ + overdraft_delay) return std::nullopt;
+  if (!turns_.is_for_overdraft) return std::nullopt;
   const StreamState* debtor = overdrawn_for_.has_value() ? stream_of(*overdrawn_for_) : nullptr;
-  if (debtor != nullptr && debtor->buffer.fetched_bytes() > 0 && now < overdrawn_until_)
+  if (debtor != nullptr && debtor->buffer.fetched_bytes() > 0 && now < overdrawn_until_ &&
+      !fetcher_.budget.has_spare())
     return std::nullopt;
   return Allowance{1, true};
 }
@@ -256,7 +265,7 @@ protocol::FetchRequest LeaderFetch::make_request(int version, Duration wait,
   request.max_bytes = static_cast<std::int32_t>(bytes_max);
   request.isolation_level = static_cast<std::int8_t>(fetcher_.options.isolation_level);
   if (fetcher_.now() >= fetcher_.omits_rack_until) request.rack_id = fetcher_.options.rack;
-  session_.fill_changes(last_served_, &request);
+  session_.fill_changes({}, &request);
   if (version < fetch_first_with_epoch_read)
     for (auto& topic : request.topics)
       for (auto& partition : topic.partitions) partition.last_fetched_epoch = -1;

@@ -3,7 +3,6 @@
 // is in flight.
 #pragma once
 
-#include <list>
 #include <map>
 #include <memory>
 #include <optional>
@@ -51,11 +50,14 @@ class LeaderFetch {
     bool is_overdraft = false;
   };
   struct Turns {
-    std::list<StreamState*> queue;  // the streams with a backlog, least recently served first
-    std::size_t served_bytes = 0;   // by the last response
+    std::map<std::uint64_t, StreamState*> queue;  // the streams with a backlog, by their turn
+    std::uint64_t of_caught_up = 0;               // every response serves the other streams
+    std::int32_t partition_bytes = 0;             // the last partition_share()
+    std::size_t served_bytes = 0;                 // by the last response
     double served_offsets = 0;
     std::uint64_t assigned_in_round = 0;
     bool is_any_waiting = false;
+    bool is_for_overdraft = false;
     Instant refresh_at{};
   };
 
@@ -70,6 +72,7 @@ class LeaderFetch {
   [[nodiscard]] bool has_room(const StreamState& stream) const;
   void enqueue(StreamState& stream);
   [[nodiscard]] std::size_t response_share() const;
+  [[nodiscard]] bool needs_overdraft() const;
   std::optional<Allowance> allow();
   [[nodiscard]] Duration choose_wait() const;
   protocol::FetchRequest make_request(int version, Duration wait, std::size_t bytes_max);
@@ -84,10 +87,19 @@ class LeaderFetch {
   void fail_all(const Error& error);
   [[nodiscard]] StreamState* stream_of(const TopicPartition& partition) const;
 
-  // Which streams with a backlog are in the session, in leader_fetch_turns.cc.
+  // Which streams are asked for and get memory, in leader_fetch_turns.cc.
   void note_turn(StreamState& stream, std::int64_t position_before, std::size_t bytes);
   void leave_turns(StreamState& stream);
+  void move_to_back(StreamState& stream);
+  void set_waiting(StreamState& stream, bool is_waiting);
+  void review_turns();
   void assign_turns();
+  void assign_overdraft();
+  [[nodiscard]] bool may_overdraw(const StreamState& stream) const;
+  [[nodiscard]] std::uint64_t first_turn() const;
+  [[nodiscard]] std::int32_t partition_share() const;
+  // The memory for the next response; 0 if it is too little to be worth a request.
+  [[nodiscard]] std::size_t granted_bytes() const;
 
   FetcherState& fetcher_;
   Address address_;
@@ -101,7 +113,6 @@ class LeaderFetch {
   std::set<TopicPartition> unanswered_;   // they wait for their first response in the session
   std::vector<std::shared_ptr<StreamState>> to_wake_;
   Turns turns_;
-  TopicPartition last_served_;
   std::uint64_t round_ = 0;
   std::optional<std::uint64_t> seen_leader_changes_;
   std::optional<Instant> answered_at_;
@@ -113,6 +124,7 @@ class LeaderFetch {
   std::optional<TopicPartition> overdrawn_for_;
   Instant overdrawn_until_{};
   std::size_t quota_bytes_max_;  // shrinks while a quota withholds responses
+  bool awaits_memory_ = false;
   bool is_throttled_ = false;
   bool is_interrupted_ = false;
   bool has_lost_session_ = false;

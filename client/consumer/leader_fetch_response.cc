@@ -60,6 +60,7 @@ bool LeaderFetch::take(const FetchResponse& response, bool is_overdraft) {
   quota_bytes_max_ = std::min(configured, std::max(adapted, quota_bytes_min));
   if (is_throttled_) return false;
   ++round_;
+  turns_.of_caught_up = ++fetcher_.last_turn;
   turns_.served_bytes = 0;
   turns_.served_offsets = 0;
   const bool has_progress = take_partitions(response, is_overdraft);
@@ -106,10 +107,8 @@ bool LeaderFetch::take_partitions(const FetchResponse& response, bool is_overdra
         continue;
       }
       const std::size_t bytes = record_bytes_of(answer);
-      if (bytes > 0) last_served_ = partition;
       if (bytes > 0 && is_overdraft) {
-        // The one batch beyond the budget is only for a reader that waits for it.
-        if (!stream.is_polling || stream.buffer.fetched_bytes() > 0) {
+        if (!may_overdraw(stream)) {
           stream.is_deferred = !stream.is_polling;
           stream.is_answered = false;
           unanswered_.erase(partition);
@@ -117,6 +116,7 @@ bool LeaderFetch::take_partitions(const FetchResponse& response, bool is_overdra
           has_progress = true;
           continue;
         }
+        fetcher_.budget.is_contended = true;
         overdrawn_for_ = partition;
         overdrawn_until_ = fetcher_.now() + FetchBudget::overdraft_time;
       }

@@ -1,7 +1,8 @@
-// A broker searches the log of every requested partition that has a backlog, even when its response
-// is full. With hundreds of them, that takes longer than sending the records. So while responses
-// are full, these streams take turns in the session. Streams that have caught up always stay in it.
+// One order, least recently served first, decides which streams a Fetch asks for and which leader
+// gets memory. A stream keeps its place until it gets records, also outside the fetch session.
+// Streams that have caught up always stay in the session.
 #include <algorithm>
+#include <bit>
 
 #include "client/consumer/leader_fetch.h"
 
@@ -26,19 +27,45 @@ std::int64_t backlog_of(const StreamState& stream) {
 }  // namespace
 
 void LeaderFetch::leave_turns(StreamState& stream) {
-  if (stream.turn) turns_.queue.erase(*std::exchange(stream.turn, std::nullopt));
+  turns_.queue.erase(stream.turn);
   stream.awaits_turn = false;
+}
+
+void LeaderFetch::move_to_back(StreamState& stream) {
+  const bool is_queued = turns_.queue.erase(std::exchange(stream.turn, ++fetcher_.last_turn)) > 0;
+  if (is_queued) turns_.queue.emplace(stream.turn, &stream);
 }
 
 void LeaderFetch::note_turn(StreamState& stream, std::int64_t position_before, std::size_t bytes) {
   const std::int64_t offsets = stream.cursor.position() - position_before;
   turns_.served_offsets += static_cast<double>(offsets);
   turns_.served_bytes += bytes;
-  const bool has_backlog = backlog_of(stream) > 0;
-  if (offsets > 0 || !has_backlog) leave_turns(stream);
-  if (has_backlog && !stream.turn) stream.turn = turns_.queue.insert(turns_.queue.end(), &stream);
+  if (offsets > 0) {
+    move_to_back(stream);
+    stream.is_in_turn = true;
+  }
+  if (backlog_of(stream) > 0)
+    turns_.queue.emplace(stream.turn, &stream);
+  else
+    leave_turns(stream);
 }
 
+void LeaderFetch::set_waiting(StreamState& stream, bool is_waiting) {
+  if (std::exchange(stream.awaits_turn, is_waiting) != is_waiting)
+    changed_.insert(stream.cursor.partition());
+}
+
+void LeaderFetch::review_turns() {
+  const bool was_for_overdraft = std::exchange(turns_.is_for_overdraft, needs_overdraft());
+  const bool is_new_round = std::exchange(turns_.assigned_in_round, round_) != round_;
+  if (turns_.is_for_overdraft)
+    assign_overdraft();
+  else if (is_new_round || was_for_overdraft || session_.wants_nothing())
+    assign_turns();
+}
+
+// A broker searches the log of every requested partition that has a backlog, even when its response
+// is full. With hundreds of them, that takes longer than sending the records.
 // The sizes are estimates, so the chosen streams should fill a response twice. If they fill less
 // than half of one, the next request asks for all.
 void LeaderFetch::assign_turns() {
@@ -51,15 +78,58 @@ void LeaderFetch::assign_turns() {
   double missing_bytes = 2 * static_cast<double>(share);
   std::size_t chosen = 0;
   turns_.is_any_waiting = false;
-  for (StreamState* stream : turns_.queue) {
+  for (const auto& [turn, stream] : turns_.queue) {
     turns_.is_any_waiting = !asks_for_all && chosen >= streams_in_turn_min && missing_bytes <= 0;
-    if (std::exchange(stream->awaits_turn, turns_.is_any_waiting) != turns_.is_any_waiting)
-      changed_.insert(stream->cursor.partition());
+    set_waiting(*stream, turns_.is_any_waiting);
     if (!has_room(*stream)) continue;
     ++chosen;
     missing_bytes -= std::min<double>(static_cast<double>(backlog_of(*stream)) * offset_bytes,
-                                      fetcher_.options.partition_bytes_max);
+                                      turns_.partition_bytes);
   }
+}
+
+// The response will have one batch, and the broker would choose by its own order.
+void LeaderFetch::assign_overdraft() {
+  turns_.is_any_waiting = false;
+  for (const auto& [turn, stream] : turns_.queue) {
+    const bool is_chosen = !turns_.is_any_waiting && may_overdraw(*stream);
+    set_waiting(*stream, !is_chosen);
+    turns_.is_any_waiting |= is_chosen;
+  }
+}
+
+// A batch beyond the budget is only for a reader that waits for it.
+bool LeaderFetch::may_overdraw(const StreamState& stream) const {
+  return stream.buffer.fetched_bytes() == 0 && !stream.pause && !stream.is_deferred &&
+         (stream.is_polling || (stream.was_polled && fetcher_.budget.has_spare()));
+}
+
+std::uint64_t LeaderFetch::first_turn() const {
+  for (const auto& [turn, stream] : turns_.queue)
+    if (stream->is_in_session) return std::min(turn, turns_.of_caught_up);
+  return turns_.of_caught_up;
+}
+
+// Slow readers gain nothing from large responses, a few of which would take all the memory. The
+// share is rounded, because each change has to be sent to the brokers.
+std::int32_t LeaderFetch::partition_share() const {
+  const std::int32_t configured = fetcher_.options.partition_bytes_max;
+  if (!fetcher_.budget.is_contended || configured < 1) return configured;
+  std::size_t streams = 0;
+  for (const auto& [key, leader] : fetcher_.leaders) streams += leader->turns_.queue.size();
+  const std::size_t share = fetcher_.budget.bytes_max / 4 / std::max<std::size_t>(streams, 1);
+  const auto most = static_cast<std::size_t>(configured);
+  return static_cast<std::int32_t>(std::clamp(std::bit_floor(share), most / 64 + 1, most));
+}
+
+std::size_t LeaderFetch::granted_bytes() const {
+  const std::size_t share = response_share();
+  const auto useful = std::min(share, static_cast<std::size_t>(std::max(partition_share(), 1)));
+  std::size_t room = fetcher_.budget.room_to_fetch();
+  for (const auto& [key, other] : fetcher_.leaders)
+    if (other->awaits_memory_ && other->first_turn() < first_turn())
+      room -= std::min(room, other->response_share());
+  return room < useful ? 0 : std::min(share, room);
 }
 
 }  // namespace fencepost::client
