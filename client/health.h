@@ -40,7 +40,7 @@ struct Health {
   // Since the last work that stays done: an acknowledged record, a commit or, for a consumer
   // without transactions, a poll that got further than the last. At first, since the client was
   // created. It also grows while there is nothing to do. If the backlog of one partition has waited
-  // longer for such work, it is that time.
+  // longer for such work, and not just for its turn among the partitions, it is that time.
   std::chrono::nanoseconds since_progress{};
   // Whether records wait to be sent, committed or polled, or a rebalance waits for poll(). That
   // includes records behind an open transaction, and any partition whose broker has not recently

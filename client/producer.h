@@ -119,7 +119,8 @@ class Producer {
   // one up with uncommitted records, and fix if store_offset() is used but has left out a record.
   // abort() rewinds the consumer to the first of those records, also after a failed begin(); so do
   // close() and a commit() that finishes this producer. The consumer stays bound until the next
-  // begin(), so abort() also rewinds it between transactions.
+  // plain begin(), beside any others. After an abort() outside its transaction, its next poll()
+  // repeats the uncommitted records, unless a transaction with output has committed them first.
   // These calls count as uses of the consumer, and its rebalance callbacks may make them.
   Status begin(Consumer& consumer);
   // Adds a consumer's offsets to the open transaction, and waits as long as commit() may. The

@@ -158,8 +158,9 @@ void Assignment::note_taken(Partition& partition, Checkpoint::Position from,
   if (first.offset != from.offset) from = {first.offset, first.leader_epoch};
   partition.delivered_topic_id = partition.topic_id;
   partition.checkpoint->note_delivery(from, records.back().offset + 1, last_poll_, now);
-  if (std::exchange(progress.last_batch, first.offset) < first.offset &&
-      first.offset >= partition.rewound_end && !is_transactional_)
+  if (std::exchange(progress.last_batch, first.offset) >= first.offset)
+    ++progress.repeats;
+  else if (first.offset >= partition.rewound_end && !is_transactional_)
     note_progress(partition, now);
 }
 
@@ -170,6 +171,7 @@ Failure Assignment::drain(BatchWriter& batch) {
     const bool has_problem = partition->problem.has_value();
     if (has_problem && !batch.is_empty()) break;
     ready_.pop_front();
+    review_progress(*partition);
     const std::size_t size = batch.size();
     const Checkpoint::Position from{partition->stream.position(), partition->stream.leader_epoch()};
     const bool has_more = partition->is_ready && !has_problem && !take(partition->stream, batch);

@@ -37,7 +37,8 @@ class Assignment {
     std::optional<Instant> awaited_since = {};  // while there is a backlog
     std::int64_t last_batch = -1;               // its first offset
     std::int64_t furthest = -1;                 // position
-    bool has_unread = false;                    // at the last review
+    std::int64_t repeats = 0;  // batches since `at` that got no further than the one before
+    bool has_unread = false;   // at the last review
   };
 
   struct Partition {
@@ -96,6 +97,10 @@ class Assignment {
   // Sends every partition to its resume position. That asks the group unless the caller, or the
   // producer, knows that the transaction is aborted.
   void rewind(bool is_aborted);
+  // The same for one partition. It does not count as an interruption.
+  void rewind(Partition& partition, bool is_aborted);
+  // Whether the application has got records since their last commit or rewind.
+  [[nodiscard]] bool has_uncommitted() const;
   // What the group must have so that the next owners of these removed partitions skip nothing.
   [[nodiscard]] std::vector<CommittedOffset> handover_offsets(
       const std::vector<TopicPartition>& revoked) const;
@@ -103,6 +108,8 @@ class Assignment {
   void warn_of_stranded();
   // A partition that has gone with uncommitted records since the last rewind, or whose topic has.
   [[nodiscard]] const std::optional<TopicPartition>& orphaned() const { return orphaned_; }
+  // Returns whether there was one.
+  bool forget_orphaned() { return std::exchange(orphaned_, std::nullopt).has_value(); }
   // Counts rewinds and losses of the group's session.
   [[nodiscard]] std::uint64_t interruptions() const { return interruptions_; }
   void note_loss() { ++interruptions_; }
@@ -178,6 +185,7 @@ class Assignment {
 
   // In assignment_health.cc.
   void note_progress(Partition& partition, Instant time);
+  [[nodiscard]] static bool awaits_turn(const Partition& partition);
   void review_progress(Partition& partition);
   void note_obstacle(Partition& partition, Problem problem) const;
   void note_retry(Partition& partition, const char* api,

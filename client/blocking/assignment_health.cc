@@ -29,9 +29,20 @@ void Assignment::add_to(Statistics& statistics) const {
 
 void Assignment::note_progress(Partition& partition, Instant time) {
   partition.progress.at = time;
+  partition.progress.repeats = 0;
   partition.progress.awaited_since =
       partition.progress.has_unread ? std::optional(time) : std::nullopt;
   progressed_at_ = std::max(progressed_at_, time);
+}
+
+// Whether only the other partitions keep this one from being fetched or polled. Its wait is then a
+// stall only if they do not advance either. One retry of a batch is ordinary.
+bool Assignment::awaits_turn(const Partition& partition) {
+  const PartitionStream& stream = partition.stream;
+  const bool is_behind_transaction =
+      stream.is_at_end() && stream.position() < stream.high_watermark();
+  return partition.start == Start::known && !partition.obstacle && !is_behind_transaction &&
+         partition.progress.repeats < 2;
 }
 
 // A producer tells only the Checkpoint of its claims and commits.
@@ -42,12 +53,12 @@ void Assignment::review_progress(Partition& partition) {
   const PartitionStream& stream = partition.stream;
   partition.progress.has_unread =
       !partition.is_paused && stream.position() < stream.high_watermark();
-  const bool has_backlog = !stream.is_caught_up() || partition.progress.has_unread ||
-                           (is_transactional_ && partition.checkpoint->awaits_commit());
+  const bool awaits_commit = is_transactional_ && partition.checkpoint->awaits_commit();
+  const bool has_backlog = !stream.is_caught_up() || partition.progress.has_unread || awaits_commit;
   std::optional<Instant>& since = partition.progress.awaited_since;
   if (partition.is_paused || !has_backlog)
     since.reset();
-  else if (!since)
+  else if (!since || (awaits_turn(partition) && !awaits_commit))
     since = runtime_.now();
 }
 

@@ -17,25 +17,34 @@ void Assignment::claim(std::uint64_t begin) {
   for (const auto& [id, partition] : partitions_) partition->checkpoint->claim(begin, last_poll_);
 }
 
+bool Assignment::has_uncommitted() const {
+  return orphaned_ || std::ranges::any_of(partitions_, [](const auto& it) {
+           return it.second->checkpoint->state().work.is_uncommitted();
+         });
+}
+
 void Assignment::rewind(bool is_aborted) {
   ++interruptions_;
   has_rewound_ = true;
-  if (std::exchange(orphaned_, std::nullopt)) awaits_poll_ = true;
-  for (const auto& [id, partition] : partitions_) {
-    note_position(*partition);
-    if (const Checkpoint::Work work = partition->checkpoint->state().work; work.is_uncommitted()) {
-      awaits_poll_ = true;
-      partition->rewound_end = std::max(partition->rewound_end, work.end);
-    }
-    partition->stored.reset();
-    if (is_aborted) partition->checkpoint->note_abort();
-    const Checkpoint::Position resume = partition->checkpoint->rewind(last_poll_);
-    if (resume.offset == Checkpoint::nowhere || partition->start == Start::committed ||
-        stranded_.contains(id))
-      move(*partition, Start::committed);
-    else
-      go_to(*partition, resume);
-  }
+  if (has_uncommitted()) awaits_poll_ = true;
+  orphaned_.reset();
+  for (const auto& [id, partition] : partitions_) rewind(*partition, is_aborted);
+}
+
+void Assignment::rewind(Partition& partition, bool is_aborted) {
+  note_position(partition);
+  if (const Checkpoint::Work work = partition.checkpoint->state().work; work.is_uncommitted())
+    partition.rewound_end = std::max(partition.rewound_end, work.end);
+  partition.stored.reset();
+  if (is_aborted) partition.checkpoint->note_abort();
+  // Only a generation keeps other consumers from committing for this partition.
+  if (!is_subscribed_) partition.checkpoint->distrust_group_offset();
+  const Checkpoint::Position resume = partition.checkpoint->rewind(last_poll_);
+  if (resume.offset == Checkpoint::nowhere || partition.start == Start::committed ||
+      stranded_.contains(partition.stream.partition()))
+    move(partition, Start::committed);
+  else
+    go_to(partition, resume);
 }
 
 // A partition that is there already keeps what it has fetched.

@@ -2,15 +2,23 @@
 
 namespace fencepost::client {
 
-Failure BoundConsumer::begin(std::uint64_t event, std::uint64_t unbound_abort) {
-  begin_event_ = event;
-  unbound_abort_ = unbound_abort;
+Failure BoundConsumer::bind(std::uint64_t event, std::uint64_t last_abort) const {
   const Lock lock = monitor_->enter();
+  receiver_->failed_batch().note_binding(last_abort);
+  return receiver_->join_transaction(event);
+}
+
+Failure BoundConsumer::begin(std::uint64_t event, std::uint64_t last_abort) {
+  begin_event_ = event;
+  const Lock lock = monitor_->enter();
+  receiver_->failed_batch().note_binding(last_abort);
+  receiver_->failed_batch().note_begin();
   interruptions_ = receiver_->assignment().interruptions();
   return receiver_->join_transaction(event);
 }
 
-Failure BoundConsumer::take_offsets(bool has_output, std::vector<CommittedOffset>& offsets,
+Failure BoundConsumer::take_offsets(std::uint64_t first_output,
+                                    std::vector<CommittedOffset>& offsets,
                                     ConsumerGroupMetadata& group) const {
   const Lock lock = monitor_->enter();
   if (monitor_->is_closed() || monitor_->is_nested())
@@ -20,6 +28,7 @@ Failure BoundConsumer::take_offsets(bool has_output, std::vector<CommittedOffset
     return wrong_call("an exception may have interrupted the last batch", "call abort()");
   Assignment& assignment = receiver_->assignment();
   assignment.claim(begin_event_);
+  Failure unsettled = receiver_->failed_batch().settle(first_output);
   offsets = assignment.delivered_positions(false);
   group = receiver_->group_metadata();
   if (const std::optional<TopicPartition>& id = assignment.orphaned())
@@ -30,16 +39,13 @@ Failure BoundConsumer::take_offsets(bool has_output, std::vector<CommittedOffset
   if (assignment.interruptions() != interruptions_)
     return Problem{Scope::transaction, Cause::rebalanced,
                    "the consumer lost its group session, or was rewound, during the transaction"};
-  if (has_output && assignment.awaits_poll())
+  if (first_output != 0 && assignment.awaits_poll())
     return wrong_call("the consumer was rewound, so its last records will come again",
                       "call abort(), and poll instead of sending their output again");
+  if (unsettled) return unsettled;
   for (const CommittedOffset& it : offsets) {
     const Checkpoint::Work work = assignment.find(it.partition)->checkpoint->state().work;
     if (!work.is_uncommitted()) continue;
-    if (work.first_poll < unbound_abort_)
-      return Problem{
-          Scope::transaction, Cause::aborted,
-          "abort() came before begin(consumer), and could not rewind " + to_string(it.partition)};
     if (receiver_->has_stored() && !work.is_handed_back && work.stored_end < work.end)
       return wrong_call(
           "begin(consumer) commits every polled record, but store_offset() has left "
@@ -52,8 +58,18 @@ Failure BoundConsumer::take_offsets(bool has_output, std::vector<CommittedOffset
 
 void BoundConsumer::rewind() const {
   const Lock lock = monitor_->enter();
-  if (!monitor_->is_closed() && !receiver_->join_transaction(begin_event_))
-    receiver_->assignment().rewind(true);
+  if (!monitor_->is_closed() && !receiver_->join_transaction(begin_event_)) receiver_->rewind(true);
+}
+
+bool BoundConsumer::has_uncommitted() const {
+  const Lock lock = monitor_->enter();
+  return !monitor_->is_closed() && receiver_->assignment().has_uncommitted();
+}
+
+void BoundConsumer::fail_batch(std::uint64_t abort, bool is_ambiguous) const {
+  const Lock lock = monitor_->enter();
+  if (!monitor_->is_closed() && !receiver_->join_transaction(between_transactions))
+    receiver_->failed_batch().mark(abort, is_ambiguous);
 }
 
 }  // namespace fencepost::client

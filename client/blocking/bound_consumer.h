@@ -17,14 +17,25 @@ class BoundConsumer {
   BoundConsumer(std::shared_ptr<Monitor> monitor, Receiver& receiver)
       : monitor_(std::move(monitor)), receiver_(&receiver) {}
 
-  // The events are of this call, and of the last abort() that had no consumer to rewind.
-  Failure begin(std::uint64_t event, std::uint64_t unbound_abort);
+  // For init(consumer). The events are of this call, and of the producer's last abort().
+  Failure bind(std::uint64_t event, std::uint64_t last_abort) const;
+  // The same for begin(consumer).
+  Failure begin(std::uint64_t event, std::uint64_t last_abort);
   void end() { begin_event_ = between_transactions; }
   [[nodiscard]] bool has_begun() const { return begin_event_ != between_transactions; }
   // The arguments of Sender::send_offsets(), or why the transaction must not commit.
-  Failure take_offsets(bool has_output, std::vector<CommittedOffset>& offsets,
+  Failure take_offsets(std::uint64_t first_output, std::vector<CommittedOffset>& offsets,
                        ConsumerGroupMetadata& group) const;
   void rewind() const;
+  [[nodiscard]] bool has_uncommitted() const;
+  // As FailedBatch::mark().
+  void fail_batch(std::uint64_t abort, bool is_ambiguous) const;
+
+  // These two take no lock.
+  [[nodiscard]] bool is_same(const BoundConsumer& other) const {
+    return monitor_ == other.monitor_;
+  }
+  [[nodiscard]] bool is_destroyed() const { return monitor_.use_count() == 1; }
 
  private:
   static constexpr std::uint64_t between_transactions = std::numeric_limits<std::uint64_t>::max();
@@ -33,7 +44,6 @@ class BoundConsumer {
   Receiver* receiver_;
   std::uint64_t interruptions_ = 0;  // of the assignment, at begin()
   std::uint64_t begin_event_ = between_transactions;
-  std::uint64_t unbound_abort_ = 0;
   int exceptions_ = std::uncaught_exceptions();
 };
 

@@ -178,6 +178,11 @@ Checkpoint::Position Checkpoint::rewind(std::uint64_t last_poll) {
   return is_aborted && !needs_group ? resume() : Position();
 }
 
+void Checkpoint::distrust_group_offset() {
+  const std::lock_guard lock(mutex_);
+  if (group_) group_->event = 0;
+}
+
 // A seek that no transaction has claimed gives way to the group's offset.
 Checkpoint::Position Checkpoint::resume() {
   finish_detour();

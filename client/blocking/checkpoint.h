@@ -68,6 +68,8 @@ class Checkpoint {
   void note_stored(std::int64_t offset);
   // Drops the uncommitted records. Returns where to read, or nowhere if the group must be asked.
   Position rewind(std::uint64_t last_poll);
+  // Another consumer may have committed, so the next transaction checks the group's offset.
+  void distrust_group_offset();
   // The group's offset, if it lies before the resume position with no record in between.
   [[nodiscard]] std::optional<std::int64_t> lagging_group_offset() const;
 

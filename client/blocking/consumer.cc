@@ -56,8 +56,10 @@ struct Consumer::State {
     return {};
   }
   Status move(const TopicPartition& id, Assignment::Start start, std::int64_t offset = -1) {
-    return change(
-        id, [&](Assignment::Partition& it) { receiver.assignment().seek(it, start, offset); });
+    return change(id, [&](Assignment::Partition& it) {
+      receiver.assignment().seek(it, start, offset);
+      receiver.failed_batch().note_seek(id);
+    });
   }
 
   Runtime runtime;
@@ -170,7 +172,7 @@ Status Consumer::committed(const TopicPartition& partition, std::int64_t& offset
 std::vector<CommittedOffset> Consumer::positions() {
   const Lock lock = state_->enter();
   if (state_->runtime.monitor()->is_nested()) return {};
-  return state_->receiver.assignment().positions(false);
+  return state_->receiver.positions();
 }
 
 ConsumerGroupMetadata Consumer::group_metadata() const {
@@ -184,7 +186,7 @@ BoundConsumer Consumer::bind() {
 
 Status Consumer::rewind() {
   const Lock lock = state_->enter();
-  if (!state_->runtime.failure()) state_->receiver.assignment().rewind(false);
+  if (!state_->runtime.failure()) state_->receiver.rewind(false);
   return state_->runtime.report(state_->runtime.failure());
 }
 
@@ -192,7 +194,8 @@ std::optional<std::int64_t> Consumer::position(const TopicPartition& partition) 
   const Lock lock = state_->enter();
   const Assignment::Partition* assigned = state_->receiver.assignment().find(partition);
   if (assigned == nullptr || assigned->start != Assignment::Start::known) return std::nullopt;
-  return assigned->stream.position();
+  const auto resume = state_->receiver.failed_batch().resume_position(partition);
+  return resume ? resume->offset : assigned->stream.position();
 }
 
 Status Consumer::seek(const TopicPartition& partition, std::int64_t offset) {

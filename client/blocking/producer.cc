@@ -39,19 +39,20 @@ struct Producer::State {
     return runtime.report(failure);
   }
 
-  Failure commit_bound(Lock& lock, const BoundConsumer& source) {
+  Failure commit_bound(Lock& lock) {
     std::vector<CommittedOffset> offsets;
     ConsumerGroupMetadata group;
-    const bool has_output = sender.has_output();
+    const BoundConsumer source = consumers.back();
+    const std::uint64_t first_output = sender.first_output();
     lock.unlock();
-    const Failure refusal = source.take_offsets(has_output, offsets, group);
+    const Failure refusal = source.take_offsets(first_output, offsets, group);
     lock.lock();
     if (refusal) sender.note_failure(*refusal);
     // commit() reports its failure.
     if (const Failure unsent = sender.send_offsets(lock, std::move(offsets), group))
       sender.note_failure(*unsent);
     Failure failure = sender.commit(lock);
-    if (!failure && consumer) consumer->end();
+    if (!failure && !consumers.empty()) consumers.back().end();
     if (!failure) return {};
     if (failure->scope == Scope::client)
       release_consumer(lock);
@@ -60,27 +61,48 @@ struct Producer::State {
     return failure;
   }
 
-  void rewind_consumer(Lock& lock) {
-    if (!consumer || !lock.owns_lock()) return;
-    const BoundConsumer source = *consumer;
-    consumer->end();
+  void bind(BoundConsumer source) {
+    std::erase_if(consumers,
+                  [&](const auto& it) { return it.is_same(source) || it.is_destroyed(); });
+    for (BoundConsumer& it : consumers) it.end();
+    consumers.push_back(std::move(source));
+  }
+
+  // Rewinds the consumer of the transaction, and returns whether there is one.
+  bool rewind_consumer(Lock& lock) {
+    if (consumers.empty() || !consumers.back().has_begun() || !lock.owns_lock()) return false;
+    const BoundConsumer source = consumers.back();
+    consumers.back().end();
     lock.unlock();
     source.rewind();
+    lock.lock();
+    return true;
+  }
+
+  // The application may have dropped the batch of any bound consumer.
+  void fail_batches(Lock& lock) {
+    if (!lock.owns_lock()) return;
+    int batches = rewind_consumer(lock) ? 1 : 0;
+    const std::vector<BoundConsumer> all = consumers;
+    lock.unlock();
+    for (const BoundConsumer& it : all) batches += it.has_uncommitted() ? 1 : 0;
+    for (const BoundConsumer& it : all) it.fail_batch(last_abort, batches > 1);
     lock.lock();
   }
 
   // Records that were polled between transactions may go to the next producer.
   void release_consumer(Lock& lock) {
-    if (consumer && consumer->has_begun()) rewind_consumer(lock);
-    if (lock.owns_lock()) consumer.reset();
+    rewind_consumer(lock);
+    if (lock.owns_lock()) consumers.clear();
   }
 
   [[nodiscard]] Lock enter() const { return runtime.monitor()->enter(); }
 
   Runtime runtime;
   Sender sender{runtime};
-  std::optional<BoundConsumer> consumer;         // of the last begin()
-  std::atomic<std::uint64_t> unbound_abort = 0;  // the event of the last one between transactions
+  std::vector<BoundConsumer> consumers;  // an open transaction is for the last
+  std::atomic<std::uint64_t> last_abort =
+      0;  // an event; that of a plain transaction does not count
   Readiness readiness{runtime, [this] { return sender.reports().due_count() > 0; }};
 };
 
@@ -146,10 +168,9 @@ Status Producer::init() {
 
 Status Producer::init(Consumer& consumer) {
   BoundConsumer source = consumer.bind();
-  Failure failure = source.begin(state_->runtime.host().event_number(), state_->unbound_abort);
-  source.end();
+  Failure failure = source.bind(state_->runtime.host().event_number(), state_->last_abort);
   Lock lock = state_->enter();
-  if (!failure && !state_->sender.is_open()) state_->consumer = std::move(source);
+  if (!failure && !state_->sender.is_open()) state_->bind(std::move(source));
   if (!failure) failure = state_->sender.init(lock);
   return state_->runtime.report(failure);
 }
@@ -157,23 +178,23 @@ Status Producer::init(Consumer& consumer) {
 Status Producer::begin() {
   Lock lock = state_->enter();
   const Failure failure = state_->sender.begin(lock);
-  if (!failure) state_->consumer.reset();
+  if (!failure) state_->consumers.clear();
   return state_->runtime.report(failure);
 }
 
 Status Producer::begin(Consumer& consumer) {
   BoundConsumer source = consumer.bind();
-  Failure failure = source.begin(state_->runtime.host().event_number(), state_->unbound_abort);
+  Failure failure = source.begin(state_->runtime.host().event_number(), state_->last_abort);
   Lock lock = state_->enter();
   if (!failure) failure = state_->sender.begin(lock);
-  if (!failure || !state_->sender.is_open()) state_->consumer = std::move(source);
+  if (!failure || !state_->sender.is_open()) state_->bind(std::move(source));
   return state_->runtime.report(failure);
 }
 
 Status Producer::send_offsets(const std::vector<CommittedOffset>& offsets,
                               const ConsumerGroupMetadata& group) {
   Lock lock = state_->enter();
-  if (state_->consumer && state_->sender.is_open())
+  if (!state_->consumers.empty() && state_->sender.is_open())
     state_->sender.note_failure(wrong_call("send_offsets() was called after begin(consumer)",
                                            "call abort(); to choose the offsets, use begin()"));
   return state_->runtime.report(state_->sender.send_offsets(lock, offsets, group));
@@ -181,18 +202,17 @@ Status Producer::send_offsets(const std::vector<CommittedOffset>& offsets,
 
 Status Producer::commit() {
   Lock lock = state_->enter();
-  const std::optional<BoundConsumer> source = state_->consumer;
-  if (source && state_->sender.is_open() && lock.owns_lock())
-    return state_->runtime.report(state_->commit_bound(lock, *source));
+  if (!state_->consumers.empty() && state_->sender.is_open() && lock.owns_lock())
+    return state_->runtime.report(state_->commit_bound(lock));
   return state_->runtime.report(state_->sender.commit(lock));
 }
 
 Status Producer::abort() {
   Lock lock = state_->enter();
-  if (!state_->consumer && !state_->sender.is_open())
-    state_->unbound_abort = state_->runtime.host().event_number();
+  if (!state_->consumers.empty() || !state_->sender.is_open())
+    state_->last_abort = state_->runtime.host().event_number();
   const Failure failure = state_->sender.abort(lock);
-  state_->rewind_consumer(lock);
+  state_->fail_batches(lock);
   return state_->runtime.report(failure);
 }
 

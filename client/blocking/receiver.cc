@@ -196,7 +196,7 @@ bool Receiver::may_deliver() const {
 }
 
 bool Receiver::has_news() const {
-  return is_woken_ || commits_.has_due_callback() || may_deliver() ||
+  return is_woken_ || commits_.has_due_callback() || failed_batch_.is_pending() || may_deliver() ||
          (subscription_ != nullptr && (subscription_->has_news() || subscription_->denial));
 }
 
@@ -245,6 +245,7 @@ Failure Receiver::poll(Lock& lock, BatchWriter& writer, Duration timeout) {
   while (!runtime_.monitor()->is_closed()) {
     polled_at_ = runtime_.now();
     commits_.serve(lock);
+    failed_batch_.rewind();
     assignment_.note_poll();
     if (it != nullptr) {
       it->membership.poll();

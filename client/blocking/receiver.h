@@ -10,6 +10,7 @@
 
 #include "client/blocking/assignment.h"
 #include "client/blocking/commit_queue.h"
+#include "client/blocking/failed_batch.h"
 #include "client/blocking/subscription.h"
 
 namespace fencepost::client {
@@ -55,7 +56,15 @@ class Receiver {
   // Whether store() has ever succeeded.
   [[nodiscard]] bool has_stored() const { return has_stored_; }
   [[nodiscard]] ConsumerGroupMetadata group_metadata() const;
+  // As Assignment::positions(), but they do not pass a failed batch.
+  [[nodiscard]] std::vector<CommittedOffset> positions();
+  // As Assignment::rewind(), which includes a failed batch.
+  void rewind(bool is_aborted) {
+    failed_batch_.clear();
+    assignment_.rewind(is_aborted);
+  }
   Assignment& assignment() { return assignment_; }
+  FailedBatch& failed_batch() { return failed_batch_; }
   // Fails if the client is closed, or inside a callback.
   [[nodiscard]] Failure may_rebalance() const;
 
@@ -86,6 +95,7 @@ class Receiver {
   Runtime& runtime_;
   const ReceiverSettings& settings_;
   Assignment assignment_;
+  FailedBatch failed_batch_{runtime_, assignment_};
   Committer committer_;
   CommitQueue commits_{runtime_, committer_, assignment_};
   std::shared_ptr<Subscription> subscription_;

@@ -68,6 +68,17 @@ Failure Receiver::adopt(std::span<CommittedOffset> offsets) const {
   return needs_group("a commit");
 }
 
+std::vector<CommittedOffset> Receiver::positions() {
+  std::vector<CommittedOffset> offsets = assignment_.positions(false);
+  if (settings_.commits_stored_offsets) return offsets;
+  for (CommittedOffset& it : offsets)
+    if (const auto resume = failed_batch_.resume_position(it.partition)) {
+      it.offset = resume->offset;
+      it.leader_epoch = resume->leader_epoch;
+    }
+  return offsets;
+}
+
 Failure Receiver::commit(Lock& lock, std::vector<CommittedOffset> offsets) {
   if (Failure failure = adopt(offsets)) return failure;
   return await_commit(lock, offsets, runtime_.now() + settings_.api_timeout);
@@ -76,8 +87,7 @@ Failure Receiver::commit(Lock& lock, std::vector<CommittedOffset> offsets) {
 Failure Receiver::commit_async(std::optional<std::vector<CommittedOffset>> offsets,
                                CommitCallback callback) {
   if (Failure failure = offsets ? adopt(*offsets) : may_commit_positions()) return failure;
-  commits_.add_async(offsets ? std::move(*offsets) : assignment_.positions(false), member(),
-                     std::move(callback));
+  commits_.add_async(offsets ? std::move(*offsets) : positions(), member(), std::move(callback));
   return {};
 }
 
@@ -125,9 +135,8 @@ Failure Receiver::may_commit_positions() const {
 Failure Receiver::commit_positions(Lock& lock, Instant deadline, bool is_automatic) {
   if (Failure failure = may_commit_positions()) return failure;
   const Failure sought = await_seeks(lock, deadline);
-  const Failure failure = await_commit(
-      lock, is_automatic ? assignment_.automatic_offsets() : assignment_.positions(false),
-      deadline);
+  const Failure failure =
+      await_commit(lock, is_automatic ? assignment_.automatic_offsets() : positions(), deadline);
   return failure ? failure : sought;
 }
 

@@ -169,7 +169,7 @@ Failure Sender::begin(Lock& lock) {
   if (*failure_) return *std::exchange(failure_, std::make_shared<Failure>());
   Failure failure = prepare(lock, begin);
   is_open_ = !failure;
-  transaction_ = {pipeline_.mark(), runtime_.host().event_number()};
+  transaction_ = {runtime_.host().event_number()};
   if (is_open_ && *failure_) (*failure_)->scope = Scope::transaction;
   return failure;
 }
@@ -217,7 +217,8 @@ Failure Sender::commit(Lock& lock, const Meanwhile& meanwhile) {
     is_step_awaited_ = false;
     runtime_.monitor()->notify();
   }
-  if (is_open_ && transaction_.has_unstored_input && transaction_.offsets.empty() && has_output())
+  if (is_open_ && transaction_.has_unstored_input && transaction_.offsets.empty() &&
+      first_output() != 0)
     note_failure(
         wrong_call("the transaction has no offsets: with enable.auto.offset.store=false, "
                    "positions() has only those of store_offset()",

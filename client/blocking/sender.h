@@ -42,10 +42,8 @@ class Sender {
 
   [[nodiscard]] bool is_open() const { return is_open_; }
   [[nodiscard]] bool is_step_running() const { return is_step_running_; }
-  // Whether the open transaction has taken a record.
-  [[nodiscard]] bool has_output() const {
-    return pipeline_.mark() != transaction_.first_mark || unrouted_.size() > 0;
-  }
+  // The event of the open transaction's first record, or 0.
+  [[nodiscard]] std::uint64_t first_output() const { return transaction_.first_output; }
   Runtime& runtime() { return runtime_; }
   DeliveryReports& reports() { return reports_; }
   void add_to(Statistics& statistics) const;
@@ -58,8 +56,8 @@ class Sender {
     std::shared_ptr<Checkpoint> checkpoint;
   };
   struct Contents {
-    std::uint64_t first_mark = 0;  // of the pipeline
     std::uint64_t begin_event = 0;
+    std::uint64_t first_output = 0;
     std::vector<PartitionOffset> offsets = {};
     bool has_unstored_input = false;  // send_offsets() got nothing, for lack of store_offset()
   };
@@ -72,6 +70,7 @@ class Sender {
   void enqueue(const TopicPartition& partition, protocol::NewRecord& record, Delivery* delivery,
                DeliveryCallback& callback);
   void take_routed(UnroutedRecords::Entry& entry, const Failure& failure);
+  void note_output();
   Problem note_refusal(Problem problem);
   [[nodiscard]] bool has_room(std::size_t bytes) const;
   Failure wait_to_send(Lock& lock, const OutgoingRecord& record, std::size_t bytes);

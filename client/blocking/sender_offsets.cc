@@ -100,7 +100,8 @@ asio::awaitable<ProducerOutcome> Sender::stage(GroupMetadata member,
     if (it.checkpoint->check(it.position, fence_event_)) continue;
     outcome.verdict = Verdict::abort;
     outcome.text = "the consumer read the offset of " + to_string(it.partition) +
-                   " before Producer::init() or from a deposed coordinator, and the group is at " +
+                   " before Producer::init(), before another consumer's commit or from a deposed "
+                   "coordinator, and the group is at " +
                    std::to_string(it.position.offset);
   }
   co_return outcome;

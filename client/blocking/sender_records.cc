@@ -106,6 +106,7 @@ Failure Sender::try_send(const OutgoingRecord& record, DeliveryCallback callback
     pipeline_.end_linger();
     return Problem{.detail = "the buffer is full (buffer.memory, queue.buffering.max.messages)"};
   }
+  note_output();
   if (can_route(record))
     enqueue(router_.choose(record, bytes), borrowed_, nullptr, callback);
   else
@@ -125,6 +126,7 @@ void Sender::take_routed(UnroutedRecords::Entry& entry, const Failure& failure) 
 
 void Sender::enqueue(const TopicPartition& partition, protocol::NewRecord& record,
                      Delivery* delivery, DeliveryCallback& callback) {
+  note_output();
   ProduceBatch& batch = *pipeline_.enqueue(partition, record);
   if (delivery == nullptr && !callback) return;
   if (batch.receipt == nullptr)
@@ -134,6 +136,10 @@ void Sender::enqueue(const TopicPartition& partition, protocol::NewRecord& recor
   delivery->monitor_ = runtime_.monitor();
   delivery->receipt_ = batch.receipt;
   delivery->index_ = batch.last_index();
+}
+
+void Sender::note_output() {
+  if (transaction_.first_output == 0) transaction_.first_output = runtime_.host().event_number();
 }
 
 Problem Sender::note_refusal(Problem problem) {

@@ -1,0 +1,95 @@
+#include "client/blocking/failed_batch.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace fencepost::client {
+
+void FailedBatch::mark(std::uint64_t abort, bool is_ambiguous) {
+  marked_abort_ = abort;
+  if (mark_ || !assignment_.has_uncommitted()) return;
+  mark_ = Mark{{}, is_ambiguous};
+  for (const TopicPartition& id : assignment_.partitions()) assignment_.find(id)->stored.reset();
+  runtime_.monitor()->notify();
+}
+
+void FailedBatch::note_binding(std::uint64_t last_abort) {
+  if (last_abort > marked_abort_) missed_abort_ = std::max(missed_abort_, last_abort);
+}
+
+void FailedBatch::note_begin() {
+  if (mark_) mark_->has_transaction = true;
+}
+
+void FailedBatch::note_seek(const TopicPartition& id) {
+  if (mark_) mark_->sought.insert(id);
+}
+
+void FailedBatch::clear() {
+  mark_.reset();
+  stale_output_before_ = 0;
+}
+
+std::optional<Checkpoint::Position> FailedBatch::resume_position(const TopicPartition& id) const {
+  if (!mark_ || mark_->sought.contains(id)) return std::nullopt;
+  const Checkpoint::Work work = assignment_.find(id)->checkpoint->state().work;
+  return work.is_uncommitted() ? std::optional(work.resume) : std::nullopt;
+}
+
+// An open transaction may have output for the records before the seek, so they stay uncommitted.
+void FailedBatch::keep_seek(Assignment::Partition& partition) {
+  if (mark_->has_transaction)
+    return partition.checkpoint->note_stored(partition.checkpoint->state().work.end);
+  const Assignment::Start start = partition.start;
+  const std::int64_t offset = partition.stream.position();
+  assignment_.rewind(partition, true);
+  assignment_.seek(partition, start, offset);
+}
+
+void FailedBatch::rewind() {
+  if (!mark_) return;
+  std::string first;
+  for (const TopicPartition& id : assignment_.partitions()) {
+    Assignment::Partition& partition = *assignment_.find(id);
+    if (const std::optional<Checkpoint::Position> resume = resume_position(id)) {
+      if (first.empty()) first = to_string(id) + " from offset " + std::to_string(resume->offset);
+      assignment_.rewind(partition, true);
+    } else if (partition.checkpoint->state().work.is_uncommitted()) {
+      keep_seek(partition);
+    }
+  }
+  const Mark mark = *std::exchange(mark_, std::nullopt);
+  if (!assignment_.forget_orphaned() && first.empty()) return;
+  if (mark.is_ambiguous)
+    stale_output_before_ = UINT64_MAX;
+  else if (mark.sought.empty())
+    stale_output_before_ = std::max(stale_output_before_, runtime_.host().event_number());
+  if (first.empty()) return;
+  runtime_.cluster().warn(
+      "failed batch",
+      "abort() was called while polled records were in no transaction, so they come again, such "
+      "as " +
+          first + "; if they need no output, call begin(consumer) and commit() before abort()",
+      WarningCause::transaction);
+}
+
+Failure FailedBatch::settle(std::uint64_t first_output) {
+  const bool has_output = first_output != 0;
+  if (mark_ && has_output && mark_->sought.empty()) mark_.reset();
+  rewind();
+  if (first_output < std::exchange(stale_output_before_, 0) && has_output)
+    return Problem{Scope::transaction, Cause::aborted,
+                   "an earlier abort() made the consumer repeat records whose output may be in "
+                   "this transaction already"};
+  if (missed_abort_ == 0) return {};
+  for (const TopicPartition& id : assignment_.partitions()) {
+    const Checkpoint::Work work = assignment_.find(id)->checkpoint->state().work;
+    const bool is_taken = has_output && work.first_poll == assignment_.last_poll();
+    if (work.is_uncommitted() && work.first_poll < missed_abort_ && !is_taken)
+      return Problem{Scope::transaction, Cause::aborted,
+                     "abort() came before begin(consumer), and could not rewind " + to_string(id)};
+  }
+  return {};
+}
+
+}  // namespace fencepost::client

@@ -1,0 +1,56 @@
+// The records that a consumer had polled when abort() was called outside their transaction. They
+// come again at the next poll, unless a transaction with output commits them first. Programs rely
+// on both, so the consumer is not rewound before the application has shown which it means.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+
+#include "client/blocking/assignment.h"
+
+namespace fencepost::client {
+
+// All calls need the runtime's lock. An event is a Host::event_number().
+class FailedBatch {
+ public:
+  FailedBatch(Runtime& runtime, Assignment& assignment)
+      : runtime_(runtime), assignment_(assignment) {}
+
+  // Marks the uncommitted records. If `is_ambiguous`, the abort may have been for another consumer,
+  // and the application may still hold them.
+  void mark(std::uint64_t abort, bool is_ambiguous);
+  // The consumer is being bound to a producer, whose last abort() it may have missed.
+  void note_binding(std::uint64_t last_abort);
+  void note_begin();
+  void note_seek(const TopicPartition& id);
+  // The whole consumer has been rewound.
+  void clear();
+
+  [[nodiscard]] bool is_pending() const { return mark_.has_value(); }
+  // Where the next poll will rewind this assigned partition to, if it will.
+  [[nodiscard]] std::optional<Checkpoint::Position> resume_position(const TopicPartition& id) const;
+  // Rewinds the marked records, with a warning. A seek since the abort stands.
+  void rewind();
+  // Gives the marked records to a committing transaction, or rewinds them. `first_output` is the
+  // event of its first record, or 0. Fails if the commit could skip or duplicate records.
+  Failure settle(std::uint64_t first_output);
+
+ private:
+  struct Mark {
+    std::set<TopicPartition> sought;
+    bool is_ambiguous = false;
+    bool has_transaction = false;  // one has begun since
+  };
+
+  void keep_seek(Assignment::Partition& partition);
+
+  Runtime& runtime_;
+  Assignment& assignment_;
+  std::optional<Mark> mark_;
+  std::uint64_t marked_abort_ = 0;
+  std::uint64_t missed_abort_ = 0;
+  std::uint64_t stale_output_before_ = 0;  // earlier output may be for records that were rewound
+};
+
+}  // namespace fencepost::client
