@@ -9,12 +9,12 @@ namespace fencepost::client {
 
 // Later releases may add causes.
 enum class WarningCause {
-  retrying,         // a request keeps failing, and is retried
-  unreachable,      // a broker or a token source cannot be reached
-  tls,              // one side does not accept the other's certificate
-  login,            // the credentials are refused
-  throttled,        // by a quota
-  topic_missing,    // a subscribed topic does not exist, or lacks an ACL
+  retrying,       // a request keeps failing, and is retried
+  unreachable,    // a broker or a token source cannot be reached
+  tls,            // one side does not accept the other's certificate, or a renewed one is unusable
+  login,          // the credentials are refused
+  throttled,      // by a quota
+  topic_missing,  // a subscribed topic does not exist, or lacks an ACL
   topic_recreated,  // so its positions start over
   offset_reset,     // a position was out of range or truncated, so records may be skipped
   poll_overdue,     // the member has missed max.poll.interval.ms, and loses its partitions

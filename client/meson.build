@@ -86,6 +86,7 @@ client_sources += files(
   'network/connection_versions.cc',
   'producer/produce_results.cc',
   'consumer/leader_fetch_turns.cc',
+  'settings/tls_files.cc',
 )
 
 client_lib = static_library('client', client_sources, override_options: one_unit,

@@ -62,4 +62,14 @@ void Directory::prefer(const Address& server, std::string ip_address) {
   names_[server].preferred = std::move(ip_address);
 }
 
+void Directory::set_tls_warning(std::string text) {
+  const std::lock_guard lock(mutex_);
+  tls_warning_ = std::move(text);
+}
+
+std::string Directory::tls_warning() const {
+  const std::lock_guard lock(mutex_);
+  return tls_warning_;
+}
+
 }  // namespace fencepost::client

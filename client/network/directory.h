@@ -41,6 +41,9 @@ class Directory {
   [[nodiscard]] std::vector<std::string> addresses_of(const Address& server) const;
   // A broker has responded at that IP address, so later connections try it first.
   void prefer(const Address& server, std::string ip_address);
+  // Why the last connection could not use the renewed TLS files; empty if it could.
+  void set_tls_warning(std::string text);
+  [[nodiscard]] std::string tls_warning() const;
 
  private:
   struct Name {
@@ -51,6 +54,7 @@ class Directory {
   mutable std::mutex mutex_;
   std::map<Address, Name> names_;
   std::map<std::vector<Address>, std::weak_ptr<ClusterIdentity>> identities_;
+  std::string tls_warning_;
 };
 
 }  // namespace fencepost::client

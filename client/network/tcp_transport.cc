@@ -354,7 +354,9 @@ Task<std::unique_ptr<Channel>> TcpTransport::open_channel(std::string host, int 
   if (!opened) co_return opened.error();
   auto channel = std::make_unique<TcpChannel>(std::move(socket), address, frame_bytes_max_);
   if (tls_) {
-    protocol::tls::Session session(tls_->context, name, tls_->verifies_host);
+    protocol::tls::Context context = tls_->context;
+    if (tls_->renew) directory_->set_tls_warning(tls_->renew(context));
+    protocol::tls::Session session(context, name, tls_->verifies_host);
     Result<void> established =
         co_await channel->establish_tls(std::move(session), patience_, directory_->knows_cluster());
     if (!established) co_return established.error();

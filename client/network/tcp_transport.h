@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -22,6 +23,8 @@ constexpr std::size_t default_frame_bytes_max = std::size_t{100} << 20;
 struct TlsOptions {
   protocol::tls::Context context;
   bool verifies_host = true;  // ssl.endpoint.identification.algorithm
+  // If set, it may replace the context for each new connection. It returns a warning, or "".
+  [[no_unique_address]] std::function<std::string(protocol::tls::Context&)> renew = {};
 };
 
 class TcpTransport : public Transport {

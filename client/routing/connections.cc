@@ -177,6 +177,9 @@ Task<std::shared_ptr<Connection>> ClusterClient::open(std::vector<Address> serve
     }
   }
   if (closings != closings_) co_return closed_meanwhile();
+  if (const Directory* directory = transport_.directory())
+    if (std::string text = directory->tls_warning(); !text.empty())
+      warn("TLS files", std::move(text), WarningCause::tls);
   if (opened.ok() && std::ranges::count(bootstrap_, servers[reached]) == 0)
     has_reached_advertised_ = true;
   servers.resize(opened.ok() ? reached : servers.size());

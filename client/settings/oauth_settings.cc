@@ -4,7 +4,7 @@
 
 #include "client/network/token_command.h"
 #include "client/network/token_endpoint.h"
-#include "client/settings/tls_settings.h"
+#include "client/settings/tls_files.h"
 #include "client/text/text_file.h"
 #include "protocol/base/text.h"
 
@@ -41,7 +41,7 @@ std::string first_given(std::initializer_list<std::string> values) {
 }
 
 // As in both clients, the broker's ssl.* settings do not apply to the token endpoint.
-Result<TlsSettings> read_endpoint_tls(SettingReader& reader, const JaasEntry& jaas) {
+Result<std::shared_ptr<TlsFiles>> read_endpoint_tls(SettingReader& reader, const JaasEntry& jaas) {
   Settings settings;
   for (const char* prefix : {"oauth.ssl.", "ssl."})
     for (const auto& [name, value] : options_under(jaas.options, prefix))
@@ -49,7 +49,7 @@ Result<TlsSettings> read_endpoint_tls(SettingReader& reader, const JaasEntry& ja
   const Setting authorities = reader.last_of({"https.ca.location", "https.ca.pem"});
   settings.put(authorities.name == "https.ca.pem" ? "ssl.ca.pem" : "ssl.ca.location",
                authorities.value);
-  Result<TlsSettings> tls = read_tls_settings(settings);
+  Result<std::shared_ptr<TlsFiles>> tls = TlsFiles::open(settings);
   if (!tls)
     return Error{tls.error().kind, "TLS settings of the token endpoint: " + tls.error().text};
   return tls;
@@ -74,12 +74,20 @@ Result<TokenFetch> read_endpoint(SettingReader& reader, const JaasEntry& jaas,
   endpoint.encodes_credentials = reader.boolean("sasl.oauthbearer.header.urlencode");
   reader.read("sasl.login.connect.timeout.ms", endpoint.connect_timeout);
   reader.read("sasl.login.read.timeout.ms", endpoint.read_timeout);
-  if (lower_case(url).starts_with("https:")) {
-    TlsSettings tls = reader.take(read_endpoint_tls(reader, jaas));
-    endpoint.tls = std::move(tls.context);
-    endpoint.verifies_host = tls.verifies_host;
-  }
-  return token_from_endpoint(std::move(endpoint));
+  Result<TokenFetch> plain = token_from_endpoint(endpoint);
+  if (!plain || !lower_case(url).starts_with("https:")) return plain;
+  const Result<std::shared_ptr<TlsFiles>> opened = read_endpoint_tls(reader, jaas);
+  if (!opened) return opened.error();
+  return TokenFetch(
+      [endpoint, files = *opened](const TokenRequest& request) -> Result<BearerToken> {
+        const TlsFiles::Current tls = files->current();
+        TokenEndpoint secured = endpoint;
+        secured.tls = tls.loaded->settings.context;
+        secured.verifies_host = tls.loaded->settings.verifies_host;
+        Result<BearerToken> token = token_from_endpoint(std::move(secured)).value()(request);
+        if (token || tls.problem.empty()) return token;
+        return Error{token.error().kind, token.error().text + "; " + tls.problem};
+      });
 }
 
 // Returns an empty function if the settings do not ask for an unsigned token.

@@ -74,6 +74,7 @@ Result<std::string> provide(const Settings& settings, const std::string& name,
   const std::string path = reference.substr(0, colon) + (is_directory ? "/" + key : "");
   if (!is_allowed_path(path, provider_setting(settings, parameters + "allowed.paths")))
     return invalid_argument(quoted_value(path) + " is outside allowed.paths");
+  if (settings.on_file) settings.on_file(path);
   Result<std::string> bytes = read_setting_file(path, "provider " + name);
   if (!bytes) return bytes;
   if (is_directory) return std::string(trimmed(decode_text(*bytes)));

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "client/settings/sasl_settings.h"
-#include "client/settings/tls_settings.h"
+#include "client/settings/tls_files.h"
 #include "protocol/base/text.h"
 
 namespace fencepost::client {
@@ -71,13 +71,15 @@ ClusterClientOptions read_cluster(SettingReader& reader) {
 
 std::optional<TlsOptions> read_tls(SettingReader& reader) {
   if (!reader.word("security.protocol").ends_with("ssl")) return std::nullopt;
-  const TlsSettings settings = reader.take(read_tls_settings(reader.settings()));
+  const std::shared_ptr<TlsFiles> files = reader.take(TlsFiles::open(reader.settings()));
   if (reader.error()) return std::nullopt;
-  Result<protocol::tls::Context> context =
-      protocol::tls::Context::make(protocol::tls::Context::Side::client, settings.context);
-  if (context) return TlsOptions{std::move(*context), settings.verifies_host};
-  reader.fail(context.error());
-  return std::nullopt;
+  const std::shared_ptr<const TlsFiles::Loaded> first = files->current().loaded;
+  const auto renew = [files, first](protocol::tls::Context& context) {
+    const TlsFiles::Current now = files->current();
+    if (now.loaded != first) context = now.loaded->context;
+    return now.problem;
+  };
+  return TlsOptions{first->context, first->settings.verifies_host, renew};
 }
 
 TcpTransport read_transport(SettingReader& reader) {

@@ -144,6 +144,10 @@ void SettingReader::reject(std::string_view name, const std::string& expected) {
 
 void SettingReader::decline(const Error& error) {
   if (role_ != ClientRole::processor) return refuse(error);
+  ignore(error);
+}
+
+void SettingReader::ignore(const Error& error) {
   warnings_.push_back(error.text + "; the setting is ignored");
 }
 

@@ -44,6 +44,8 @@ class Settings {
   [[nodiscard]] const Setting* find(std::string_view name) const;
 
   std::shared_ptr<TokenSource> token_source;  // if set, it replaces the one that the keys name
+  // If set, it is called before a store, a CA folder or a provider's file is read.
+  std::function<void(const std::string& path)> on_file;
 
  private:
   friend class SettingReader;
@@ -88,6 +90,8 @@ class SettingReader {
   // For a setting that cannot be honoured. A Processor only warns, because configurations that have
   // such settings are in use; the other roles fail.
   void decline(const Error& error);
+  // For a setting that no role fails on.
+  void ignore(const Error& error);
   // Declines the unsupported settings. Warns of those that no role reads, and for a Processor
   // of all that it does not read.
   void check_unread_keys();

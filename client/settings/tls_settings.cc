@@ -41,6 +41,13 @@ std::string in_lines(std::string_view pem) {
   return out;
 }
 
+Setting store_setting(SettingReader& reader, SettingReader::Names names) {
+  Setting setting = reader.last_of(names);
+  if (reader.settings().on_file && setting.name.ends_with(".location"))
+    reader.settings().on_file(setting.value);
+  return setting;
+}
+
 Result<std::string> store_bytes(const Setting& setting) {
   if (setting.name.ends_with(".location")) return read_setting_file(setting.value, setting.name);
   return in_lines(setting.value);
@@ -84,7 +91,8 @@ Result<std::string> read_authority_folder(const Setting& setting) {
 }
 
 Result<std::string> read_authorities(SettingReader& reader) {
-  const Setting store = reader.last_of({"ssl.truststore.certificates", "ssl.truststore.location"});
+  const Setting store =
+      store_setting(reader, {"ssl.truststore.certificates", "ssl.truststore.location"});
   if (store.value.empty() || (store.name == "ssl.ca.location" && store.value == "probe"))
     return std::string();
   std::error_code failure;
@@ -109,14 +117,15 @@ Result<ClientIdentity> read_identity_part(const Setting& store, const StoreAcces
 }
 
 Result<ClientIdentity> read_identity(SettingReader& reader, const std::string& authorities) {
-  const Setting chain = reader.last_of(
+  const Setting chain = store_setting(
+      reader,
       {"ssl.keystore.certificate.chain", "ssl.certificate.location", "ssl.keystore.location"});
   if (chain.value.empty()) return ClientIdentity();
   if (chain.name == "ssl.keystore.location" &&
       upper_case(reader.text({"ssl.keystore.type"})) == "PKCS11")
     return invalid_argument("ssl.keystore.type PKCS11 is not supported; use JKS, PKCS12 or PEM");
   const Setting key =
-      reader.last_of({"ssl.keystore.key", "ssl.key.location", "ssl.keystore.location"});
+      store_setting(reader, {"ssl.keystore.key", "ssl.key.location", "ssl.keystore.location"});
   const StoreAccess access{reader.text({"ssl.keystore.password"}),
                            reader.text({"ssl.key.password"}), true};
   Result<ClientIdentity> identity = read_identity_part(chain, access, authorities);
@@ -145,7 +154,7 @@ Result<TlsSettings> read_tls_settings(const Settings& settings) {
   ERR_clear_error();  // left by probing formats and passwords
   context.certificate_chain = std::move(identity.certificate_chain);
   context.private_key = std::move(identity.private_key);
-  if (const Setting lists = reader.last_of({"ssl.crl.location"}); !lists.value.empty()) {
+  if (const Setting lists = store_setting(reader, {"ssl.crl.location"}); !lists.value.empty()) {
     context.revocation_lists = decode_text(reader.take(store_bytes(lists)));
     if (context.revocation_lists.empty()) reader.fail(store_error(lists, "is empty"));
   }

@@ -3,6 +3,7 @@
 #include <openssl/ssl.h>
 
 #include <algorithm>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -42,6 +43,13 @@ UsableVersions restrict_ciphers(SSL_CTX* context, const std::string& list) {
           !for_1_3.empty() && SSL_CTX_set_ciphersuites(context, join(for_1_3, ":").c_str()) == 1};
 }
 
+// MinProtocol of OpenSSL's configuration. Another library may have changed it in its own context.
+bool system_needs_tls_1_3() {
+  const std::unique_ptr<SSL_CTX, decltype(&SSL_CTX_free)> fresh(SSL_CTX_new(TLS_method()),
+                                                                &SSL_CTX_free);
+  return fresh == nullptr || SSL_CTX_get_min_proto_version(fresh.get()) > TLS1_2_VERSION;
+}
+
 }  // namespace
 
 Result<void> restrict_algorithms(SSL_CTX* context, const ContextSettings& settings) {
@@ -52,7 +60,12 @@ Result<void> restrict_algorithms(SSL_CTX* context, const ContextSettings& settin
   const bool has_1_3 = usable.tls_1_3 && settings.allows_tls_1_3;
   if (!has_1_2 && !has_1_3)
     return invalid_argument("ssl.cipher.suites names no known suite of the enabled protocols");
-  SSL_CTX_set_min_proto_version(context, has_1_2 ? TLS1_2_VERSION : TLS1_3_VERSION);
+  const bool needs_1_3 = !has_1_2 || system_needs_tls_1_3();
+  if (needs_1_3 && !has_1_3)
+    return invalid_argument(
+        "MinProtocol in the system's OpenSSL configuration demands TLSv1.3, which "
+        "ssl.enabled.protocols or ssl.cipher.suites excludes");
+  SSL_CTX_set_min_proto_version(context, needs_1_3 ? TLS1_3_VERSION : TLS1_2_VERSION);
   if (!has_1_3) SSL_CTX_set_max_proto_version(context, TLS1_2_VERSION);
   std::string curves = colon_separated(settings.curves);
   if (!curves.empty() && SSL_CTX_set1_curves_list(context, curves.data()) != 1)
