@@ -87,6 +87,7 @@ client_sources += files(
   'producer/produce_results.cc',
   'consumer/leader_fetch_turns.cc',
   'settings/tls_files.cc',
+  'producer/produce_encoding.cc',
 )
 
 client_lib = static_library('client', client_sources, override_options: one_unit,
@@ -130,6 +131,7 @@ client_blocking_lib = static_library('client_blocking', files(
   'blocking/checkpoint.cc',
   'blocking/sender_offsets.cc',
   'blocking/failed_batch.cc',
+  'blocking/codec_threads.cc',
 ), cpp_args: inlined, override_options: one_unit, dependencies: [client, dependency('re2')])
 client_blocking = declare_dependency(link_with: client_blocking_lib, dependencies: [client])
 

@@ -7,6 +7,7 @@
 #include <asio/steady_timer.hpp>
 #include <csignal>
 
+#include "client/blocking/codec_threads.h"
 #include "client/network/system_clock.h"
 
 namespace fencepost::client {
@@ -65,6 +66,7 @@ class ThreadHost : public Host {
   std::shared_ptr<Monitor> monitor() override { return monitor_; }
   Clock& clock() override { return clock_; }
   Transport& transport() override { return transport_; }
+  CodecWorkers* codec_workers() override { return &workers_; }
 
   Result<void> on_stop_signal(std::function<void()> handler) override {
     try {
@@ -84,6 +86,7 @@ class ThreadHost : public Host {
   void stop() override {
     context_.stop();
     if (thread_.joinable()) thread_.join();
+    workers_.stop();
     signals_.reset();
   }
 
@@ -92,6 +95,7 @@ class ThreadHost : public Host {
   SystemClock clock_;
   std::shared_ptr<Monitor> monitor_ = std::make_shared<Monitor>();
   asio::io_context context_{1};
+  CodecThreads workers_{LockingExecutor{&context_, monitor_.get()}};
   std::thread thread_;
   std::optional<asio::signal_set> signals_;
   std::optional<asio::steady_timer> grace_;

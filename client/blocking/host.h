@@ -16,6 +16,7 @@
 namespace fencepost::client {
 
 class Batch;
+class CodecWorkers;
 class Receiver;
 struct ClientSettings;
 
@@ -31,6 +32,8 @@ class Host {
   virtual std::shared_ptr<Monitor> monitor() = 0;
   virtual Clock& clock() = 0;
   virtual Transport& transport() = 0;
+  // Null if the I/O thread has to compress.
+  virtual CodecWorkers* codec_workers() { return nullptr; }
   // Runs the handler on the executor at the first SIGINT or SIGTERM. Needs the lock. Errors as of
   // start().
   virtual Result<void> on_stop_signal(std::function<void()> handler) = 0;

@@ -34,8 +34,10 @@ Runtime::Runtime(const ClientOptions& options, ClientRole role, std::shared_ptr<
     producer.transactional_id = settings_.receiver.membership.member.group_id + "-" +
                                 std::to_string(host_->transport().entropy());
   const auto run_unlocked = [this](const std::function<void()>& work) { monitor_->step_out(work); };
-  if (producer.pipeline.compression != protocol::CompressionType::none)
+  if (producer.pipeline.compression != protocol::CompressionType::none) {
     producer.pipeline.run_unlocked = run_unlocked;
+    producer.pipeline.workers = host_->codec_workers();
+  }
   settings_.receiver.fetcher.run_unlocked = run_unlocked;
   for (const std::string& it : settings_.warnings) logger_.warn(WarningCause::settings, it);
   group_cluster_.share_metadata_of(cluster_);

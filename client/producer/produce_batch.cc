@@ -21,7 +21,8 @@ std::size_t size_of(const protocol::NewRecord& record) {
   return bytes;
 }
 
-std::vector<ProduceBatch> pieces_of(const ProduceBatch& batch, const std::set<std::int64_t>& cuts) {
+std::vector<ProduceBatch> pieces_of(const ProduceBatch& batch, const std::set<std::int64_t>& cuts,
+                                    protocol::Codecs* codecs) {
   const Result<protocol::RecordBatchView> view = protocol::RecordBatchView::open(batch.encoded);
   const Result<std::vector<protocol::Record>> records = view->records();
   if (!records) return {};
@@ -43,7 +44,7 @@ std::vector<ProduceBatch> pieces_of(const ProduceBatch& batch, const std::set<st
   }
   for (ProduceBatch& piece : pieces) {
     const std::int32_t count = piece.records.record_count();
-    piece.encoded = std::move(piece.records).finish(options);
+    piece.encoded = std::move(piece.records).finish(options, codecs);
     piece.serial = batch.serial;
     piece.begun_at = batch.begun_at;
     piece.is_numbered = true;

@@ -47,6 +47,7 @@ struct ProduceBatch {
   std::shared_ptr<BatchReceipt> receipt;  // null unless the caller of enqueue() wants one
   SharedBytes encoded;
   std::optional<Backoff> backoff;
+  bool is_compressing = false;  // a worker has its records
 
   [[nodiscard]] std::int64_t last_index() const { return first_index + records.record_count() - 1; }
 };
@@ -55,7 +56,8 @@ struct ProduceBatch {
 std::size_t size_of(const protocol::NewRecord& record);
 
 // Cuts an encoded batch in front of these records, counted from 0. The pieces keep their sequences.
-std::vector<ProduceBatch> pieces_of(const ProduceBatch& batch, const std::set<std::int64_t>& cuts);
+std::vector<ProduceBatch> pieces_of(const ProduceBatch& batch, const std::set<std::int64_t>& cuts,
+                                    protocol::Codecs* codecs = nullptr);
 // A copy of an encoded batch with another identity and sequence.
 SharedBytes renumbered(const SharedBytes& batch, ProducerIdentity identity,
                        std::int32_t base_sequence);

@@ -106,6 +106,11 @@ ProduceBatch* ProducePipeline::enqueue(const TopicPartition& partition,
 void ProducePipeline::begin_batch(Queue& queue) {
   if (!queue.batches.empty() && std::exchange(queue.batches.back()->is_lingering, false))
     post_pump();
+  // A full batch need not wait for its request, of which there are too few to keep all workers
+  // busy.
+  if (!queue.batches.empty() && queue.batches.back()->attempts == 0 &&
+      is_worth_a_job(queue.batches.back()->bytes))
+    compress({queue.batches.back()});
   Batch& batch = *queue.batches.emplace_back(std::make_shared<Batch>());
   batch.first_index = queue.appended;
   batch.is_lingering = options_.linger > Duration();
@@ -255,6 +260,8 @@ void ProducePipeline::pump() {
       Lane& lane = lanes_[leader];
       ++lane.in_flight;
       if (request.begins) ++lane.beginning;
+      request.place = lane.planned++;
+      start_encoding(request);
       ++at_work_;
       has_sent_ = true;
       run(send(shared_from_this(), std::move(request)));
@@ -332,29 +339,13 @@ void ProducePipeline::number(Queue& queue, Batch& batch, Request& request) {
         is_transactional()
             ? session_->reserve_sequence(queue.partition, count)
             : std::exchange(own.next_sequence, advance_sequence(own.next_sequence, count));
-  if (!batch.encoded.empty()) {
+  if (batch.attempts > 0) {
     batch.encoded = renumbered(batch.encoded, own.identity, header.base_sequence);
   } else {
     request.to_encode.emplace_back(&batch, header);
     queue.last_batch_bytes = std::min(batch.bytes, queue.batch_bytes_max);
     batch.backoff = new_backoff();
   }
-}
-
-std::vector<EncodedBatch> ProducePipeline::encode(const Request& request) {
-  const auto finish = [&request, &codecs = cluster_.batch_codecs()] {
-    for (const auto& [batch, header] : request.to_encode)
-      batch->encoded = std::move(batch->records).finish(header, &codecs);
-  };
-  if (options_.run_unlocked)
-    options_.run_unlocked(finish);
-  else
-    finish();
-  std::vector<EncodedBatch> encoded;
-  encoded.reserve(request.parts.size());
-  for (const auto& [queue, batch] : request.parts)
-    encoded.push_back({queue->partition, batch->encoded});
-  return encoded;
 }
 
 asio::awaitable<void> ProducePipeline::find_leader(std::shared_ptr<ProducePipeline> self,
@@ -376,9 +367,14 @@ asio::awaitable<void> ProducePipeline::find_leader(std::shared_ptr<ProducePipeli
 
 asio::awaitable<void> ProducePipeline::send(std::shared_ptr<ProducePipeline> self,
                                             Request request) {
+  Lane& lane = self->lanes_[request.leader->address()];
+  const auto is_compressing = [](const auto& part) { return part.second->is_compressing; };
+  while (lane.sent != request.place || std::ranges::any_of(request.parts, is_compressing))
+    co_await self->encoded_.wait();
+  ++lane.sent;
+  self->encoded_.wake();
   Result<protocol::ProduceResponse> response = co_await self->session_->produce_batches(
       request.leader, self->encode(request), CallOptions(), self->options_.acks);
-  Lane& lane = self->lanes_[request.leader->address()];
   --lane.in_flight;
   if (request.begins) --lane.beginning;
   --self->at_work_;

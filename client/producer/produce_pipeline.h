@@ -18,6 +18,8 @@
 
 namespace fencepost::client {
 
+class CodecWorkers;
+
 // Whether the broker refused a batch for its size.
 bool is_too_large(protocol::ErrorCode code);
 
@@ -39,6 +41,8 @@ struct PipelineOptions {
   int retries_max = INT32_MAX;  // of one batch
   // Runs the encoding of batches. Meanwhile, other threads may enqueue records.
   [[no_unique_address]] std::function<void(const std::function<void()>&)> run_unlocked = {};
+  std::optional<int> compression_level = std::nullopt;  // as for Codecs::set_level()
+  CodecWorkers* workers = nullptr;  // if set, they compress all but small requests
 };
 
 // All its coroutines hold it by shared_ptr; the session's cluster must outlive them: shut_down()
@@ -141,7 +145,9 @@ class ProducePipeline : public std::enable_shared_from_this<ProducePipeline> {
 
   struct Lane {
     int in_flight = 0;
-    int beginning = 0;  // those of them with a partition that is new to the transaction
+    int beginning = 0;          // those of them with a partition that is new to the transaction
+    std::uint64_t planned = 0;  // requests, which have to be sent in that order
+    std::uint64_t sent = 0;
   };
 
   struct Request {
@@ -149,6 +155,7 @@ class ProducePipeline : public std::enable_shared_from_this<ProducePipeline> {
     std::vector<std::pair<Queue*, std::shared_ptr<Batch>>> parts;
     std::vector<std::pair<Batch*, protocol::RecordBatchOptions>> to_encode;
     std::size_t bytes = 0;
+    std::uint64_t place = 0;  // in its lane
     bool begins = false;
   };
 
@@ -163,6 +170,11 @@ class ProducePipeline : public std::enable_shared_from_this<ProducePipeline> {
   bool plan_round(Plans* plans);
   std::shared_ptr<Batch> sendable(const Queue& queue, Instant now) const;
   void number(Queue& queue, Batch& batch, Request& request);
+  // These five are in produce_encoding.cc.
+  protocol::Codecs& codecs();
+  bool is_worth_a_job(std::size_t bytes) const;
+  void compress(const std::vector<std::shared_ptr<Batch>>& batches);
+  void start_encoding(const Request& request);
   std::vector<EncodedBatch> encode(const Request& request);
   bool passes_gate();
   void add_missing_partitions();
@@ -213,6 +225,7 @@ class ProducePipeline : public std::enable_shared_from_this<ProducePipeline> {
   std::map<std::string, Lane> lanes_;  // by leader
   std::optional<ProducerOutcome> failure_;
   Event changed_;
+  Event encoded_{executor_};  // only woken, when a request may have become ready to send
   Event shutting_down_{executor_};
   std::optional<Event> linger_over_;  // while linger() runs
   std::size_t buffered_bytes_ = 0;

@@ -150,7 +150,7 @@ void ProducePipeline::refuse(Queue& queue, const std::shared_ptr<Batch>& batch,
 std::vector<std::shared_ptr<ProduceBatch>> ProducePipeline::split(
     Queue& queue, const std::shared_ptr<Batch>& batch, const std::set<std::int64_t>& cuts) {
   std::vector<std::shared_ptr<Batch>> pieces;
-  for (Batch& it : pieces_of(*batch, cuts)) {
+  for (Batch& it : pieces_of(*batch, cuts, &codecs())) {
     if (!pieces.empty()) unsettled_.emplace(batch->serial, &queue);
     pieces.push_back(std::make_shared<Batch>(std::move(it)));
   }

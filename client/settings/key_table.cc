@@ -15,6 +15,10 @@ constexpr SettingType number(std::int64_t least, std::int64_t most = INT32_MAX) 
 constexpr SettingType choice(std::string_view words, std::string_view description = {}) {
   return {Kind::choice, words, description};
 }
+// Its reader checks the range, because configurations with invalid levels are in use.
+constexpr SettingType level(std::int64_t least, std::int64_t most, std::string_view description) {
+  return {Kind::text, "", description, least, most};
+}
 constexpr SettingType only(std::string_view words) {
   return {Kind::unsupported, words};
 }
@@ -96,6 +100,14 @@ constexpr SettingKey rows[] = {
     {"compression.type compression.codec",
      choice("none gzip snappy lz4 zstd inherit", "none, gzip, snappy, lz4 or zstd"), "none",
      writers | command, "", guarded},
+    {"compression.level", level(-1, 22, "a number from -1 to 22"), "-1", writers | command,
+     "For gzip (up to 9), lz4 (up to 12) or zstd; -1 selects the codec's default. This key and the "
+     "codec's own replace each other. An invalid level causes a warning, and is ignored"},
+    {"compression.gzip.level", level(-1, 9, "a number from -1 to 9"), "-1", writers | command},
+    {"compression.lz4.level", level(1, 17, "a number from 1 to 17"), "9", writers | command,
+     "As in Java, 9 selects the fast compressor, and any other level the slower LZ4 HC"},
+    {"compression.zstd.level", level(-131072, 22, "a number from -131072 to 22"), "3",
+     writers | command},
     {"delivery.timeout.ms message.timeout.ms", duration, "120000", writers | command,
      "From `send()` to the record's result; for the Processor and commands, from the first attempt "
      "of a batch. 0 selects the maximum, about 24 days",
@@ -347,8 +359,7 @@ constexpr SettingKey rows[] = {
      "auto.include.jmx.reporter batch.num.messages bootstrap.resolve.timeout.ms "
      "broker.address.family broker.address.ttl broker.version.fallback "
      "buffer.memory.allocation.strategy builtin.features check.crcs client.software.name "
-     "client.software.version compression.gzip.level compression.level compression.lz4.level "
-     "compression.zstd.level consume.callback.max.messages coordinator.query.interval.ms "
+     "client.software.version consume.callback.max.messages coordinator.query.interval.ms "
      "delivery.report.only.error enable.metrics.push enable.random.seed enable.sparse.connections "
      "enabled_events "
      "exclude.internal.topics fetch.error.backoff.ms fetch.queue.backoff.ms "

@@ -41,6 +41,24 @@ GroupProtocol read_group_protocol(SettingReader& reader, GroupMemberOptions& mem
              : GroupProtocol::cooperative;
 }
 
+// In the terms of the codec's library; nothing for its default.
+std::optional<int> read_compression_level(SettingReader& reader, protocol::CompressionType codec) {
+  const std::string java_key = "compression." + std::string(to_string(codec)) + ".level";
+  if (find_key(java_key) == nullptr) return std::nullopt;
+  const Setting setting = reader.last_of({"compression.level", java_key});
+  if (setting.value.empty()) return std::nullopt;
+  const SettingKey& key = *find_key(setting.name);
+  const std::optional<int> level = parse_number<int>(setting.value);
+  if (!level || *level < key.type.least || *level > key.type.most) {
+    reader.ignore(
+        invalid_argument(setting.origin + setting.name + " has to be " + to_string(key.type)));
+    return std::nullopt;
+  }
+  if (level == parse_number<int>(key.defaults)) return std::nullopt;
+  constexpr int lz4_hc_level_min = 3;
+  return setting.name == "compression.lz4.level" ? std::max(*level, lz4_hc_level_min) : *level;
+}
+
 }  // namespace
 
 std::vector<Address> read_bootstrap(SettingReader& reader) {
@@ -100,6 +118,7 @@ TransactionalProducerOptions read_producer(SettingReader& reader) {
   PipelineOptions& pipeline = producer.pipeline;
   if (const auto codec = protocol::parse_compression(reader.word("compression.type")))
     pipeline.compression = *codec;
+  pipeline.compression_level = read_compression_level(reader, pipeline.compression);
   reader.read("batch.size", pipeline.batch_bytes_max);
   pipeline.batch_bytes_max = std::max<std::size_t>(pipeline.batch_bytes_max, 1);
   if (reader.read("buffer.memory", producer.buffered_bytes_max) && reader.is_set("batch.size") &&

@@ -16,6 +16,9 @@ class Codecs {
   Codecs(const Codecs&) = delete;
   Codecs& operator=(const Codecs&) = delete;
 
+  // For later calls of compress(), in the terms of zlib, LZ4 or zstd; nothing selects the default.
+  // A level beyond the codec's range counts as the nearest, and snappy has none.
+  void set_level(std::optional<int> level) { level_ = level; }
   // As the functions of compression.h. A decompressed result has no spare capacity.
   ByteVector compress(CompressionType type, ByteView bytes);
   Result<ByteVector> decompress(CompressionType type, ByteView bytes,
@@ -23,6 +26,7 @@ class Codecs {
 
  private:
   std::unique_ptr<Workspace> workspace_;
+  std::optional<int> level_;
 };
 
 }  // namespace fencepost::protocol

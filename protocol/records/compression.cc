@@ -79,10 +79,10 @@ class Output {
 
 // ---- gzip
 
-ByteVector compress_gzip(ByteView bytes) {
+ByteVector compress_gzip(ByteView bytes, int level) {
   z_stream stream{};
-  CHECK(deflateInit2(&stream, Z_DEFAULT_COMPRESSION, Z_DEFLATED, gzip_window_bits, 8,
-                     Z_DEFAULT_STRATEGY) == Z_OK);
+  CHECK(deflateInit2(&stream, std::clamp(level, Z_DEFAULT_COMPRESSION, Z_BEST_COMPRESSION),
+                     Z_DEFLATED, gzip_window_bits, 8, Z_DEFAULT_STRATEGY) == Z_OK);
   CHECK(bytes.size() <= zlib_chunk_bytes_max);
   ByteVector out(deflateBound(&stream, bytes.size()));
   stream.next_in = const_cast<Bytef*>(bytes.data());
@@ -138,8 +138,9 @@ Result<ByteVector> decompress_gzip(Codecs::Workspace& workspace, ByteView bytes,
 
 // ---- lz4
 
-ByteVector compress_lz4(Codecs::Workspace& workspace, ByteView bytes) {
+ByteVector compress_lz4(Codecs::Workspace& workspace, ByteView bytes, int level) {
   LZ4F_preferences_t preferences{};
+  preferences.compressionLevel = level;
   // Kafka's reader refuses blocks that depend on one another.
   preferences.frameInfo.blockMode = LZ4F_blockIndependent;
   preferences.frameInfo.blockSizeID = LZ4F_max64KB;
@@ -195,12 +196,12 @@ Result<ByteVector> decompress_lz4(Codecs::Workspace& workspace, ByteView bytes, 
 
 // ---- zstd
 
-ByteVector compress_zstd(Codecs::Workspace& workspace, ByteView bytes) {
+ByteVector compress_zstd(Codecs::Workspace& workspace, ByteView bytes, int level) {
   if (workspace.zstd_writer == nullptr) workspace.zstd_writer.reset(ZSTD_createCCtx());
   CHECK(workspace.zstd_writer != nullptr);
   const auto out = workspace.room(ZSTD_compressBound(bytes.size()));
   const std::size_t size = ZSTD_compressCCtx(workspace.zstd_writer.get(), out.data(), out.size(),
-                                             bytes.data(), bytes.size(), ZSTD_CLEVEL_DEFAULT);
+                                             bytes.data(), bytes.size(), level);
   CHECK(ZSTD_isError(size) == 0);
   return workspace.take(size);
 }
@@ -295,13 +296,13 @@ ByteVector Codecs::compress(CompressionType type, ByteView bytes) {
     case CompressionType::none:
       return ByteVector(bytes.begin(), bytes.end());
     case CompressionType::gzip:
-      return compress_gzip(bytes);
+      return compress_gzip(bytes, level_.value_or(Z_DEFAULT_COMPRESSION));
     case CompressionType::snappy:
       return compress_snappy(bytes);
     case CompressionType::lz4:
-      return compress_lz4(*workspace_, bytes);
+      return compress_lz4(*workspace_, bytes, level_.value_or(0));
     case CompressionType::zstd:
-      return compress_zstd(*workspace_, bytes);
+      return compress_zstd(*workspace_, bytes, level_.value_or(ZSTD_CLEVEL_DEFAULT));
   }
   CHECK(false);
 }

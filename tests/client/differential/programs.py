@@ -8,6 +8,7 @@ from world import PARTITIONS
 PRODUCER = {
     "client.id": ["billing", "a.b-c"],
     "compression.type compression.codec": [None, "gzip", "snappy", "lz4", "zstd"],
+    "compression.level": [None, "-1", "1", "12"],
     "linger.ms queue.buffering.max.ms": [None, "0", "0.5", "30"],
     "batch.size": [None, "1", "3000"],
     "message.max.bytes": [None, "20000"],

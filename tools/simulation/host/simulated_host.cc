@@ -6,7 +6,9 @@
 #include <deque>
 
 #include "client/blocking/receiver.h"
+#include "client/producer/codec_workers.h"
 #include "client/records.h"
+#include "protocol/records/codecs.h"
 #include "tools/simulation/host/process.h"
 
 namespace fencepost::simulation {
@@ -46,6 +48,28 @@ struct Executor {
   bool operator==(const Executor&) const noexcept = default;
 };
 
+// Each job takes a time that the seed draws, so they finish in any order.
+class SimulatedWorkers : public client::CodecWorkers {
+ public:
+  SimulatedWorkers(client::Host& host, Random& random) : host_(host), random_(random) {}
+
+  void submit(Job job) override {
+    const Duration time = std::chrono::microseconds(random_.below(3'000));
+    asio::co_spawn(host_.executor(), host_.clock().sleep_until(host_.clock().now() + time),
+                   [this, due = std::move(job)](const std::exception_ptr&) {
+                     due.work(codecs_);
+                     due.done();
+                   });
+  }
+  // Simulated batches are small.
+  [[nodiscard]] std::size_t job_bytes_min() const override { return 200; }
+
+ private:
+  client::Host& host_;
+  Random& random_;
+  protocol::Codecs codecs_;
+};
+
 }  // namespace
 
 class Process::SimulatedHost : public client::Host,
@@ -69,6 +93,7 @@ class Process::SimulatedHost : public client::Host,
   std::shared_ptr<client::Monitor> monitor() override { return monitor_; }
   Clock& clock() override { return *this; }
   Transport& transport() override { return *this; }
+  client::CodecWorkers* codec_workers() override { return &workers_; }
   Result<void> on_stop_signal(std::function<void()> handler) override {
     on_signal_ = std::move(handler);
     return {};
@@ -193,6 +218,7 @@ class Process::SimulatedHost : public client::Host,
   scenario::World& world_;
   std::shared_ptr<client::Monitor> monitor_;
   std::deque<std::unique_ptr<Job>> jobs_;
+  SimulatedWorkers workers_{*this, process_.random_};
   std::function<void()> on_signal_;
   client::Receiver* receiver_ = nullptr;
   const client::ClientSettings* settings_ = nullptr;
