@@ -11,6 +11,7 @@
 #include "client/blocking/receiver.h"
 #include "client/blocking/sender.h"
 #include "client/blocking/statuses.h"
+#include "protocol/base/check.h"
 
 namespace fencepost::client {
 
@@ -156,8 +157,11 @@ Failure ExactlyOnceSession::State::process_batches(Lock& lock, const Handler& ha
 
 Failure ExactlyOnceSession::State::transact(Lock& lock, const Handler& handler,
                                             const std::vector<CommittedOffset>& offsets) {
+  CHECK(!sender_.is_open() && !writer_ && !thrown_);
   if (Failure failure = sender_.begin(lock)) return failure;
+  int handlings = 0;
   const auto handle = [&] {
+    ++handlings;
     if (!batch_.empty()) call_handler(lock, handler);
   };
   if (Failure failure = sender_.send_offsets(lock, offsets, receiver_.group_metadata(), handle)) {
@@ -165,7 +169,9 @@ Failure ExactlyOnceSession::State::transact(Lock& lock, const Handler& handler,
     if (failure->cause == Cause::missing) failure->cause = Cause::aborted;
     return failure;
   }
+  CHECK(handlings == 1);  // offsets without output would skip the batch
   return sender_.commit(lock, [&] {
+    CHECK(!thrown_);
     read_failure_ = receiver_.read_ahead(
         lock, next_batch(), [this] { return is_stopping_ || !sender_.is_step_running(); });
   });
@@ -184,6 +190,7 @@ BatchWriter& ExactlyOnceSession::State::next_batch() {
 void ExactlyOnceSession::State::rewind() {
   writer_.reset();
   receiver_.assignment().rewind(true);
+  CHECK(!sender_.is_open() && !receiver_.assignment().has_uncommitted());
 }
 
 void ExactlyOnceSession::State::call_handler(Lock& lock, const Handler& handler) {

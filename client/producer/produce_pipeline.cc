@@ -9,6 +9,8 @@
 #include <bit>
 #include <exception>
 
+#include "protocol/base/check.h"
+
 namespace fencepost::client {
 
 namespace {
@@ -88,6 +90,7 @@ ProduceBatch* ProducePipeline::enqueue(const TopicPartition& partition,
                     queue.batches.back()->bytes + bytes <= queue.batch_bytes_max;
   if (!fits) begin_batch(queue);
   Batch& batch = *queue.batches.back();
+  CHECK(!batch.is_numbered && !batch.is_compressing && batch.encoded.empty());
   if (const std::size_t needed = batch.bytes + bytes + part_overhead_bytes;
       needed > batch.records.capacity()) {
     const std::size_t capacity = std::bit_ceil(std::max(needed, queue.last_batch_bytes));
@@ -169,6 +172,7 @@ asio::awaitable<void> ProducePipeline::drain() {
     co_await changed_.wait();
     drop_what_waits(failure_);
   }
+  CHECK(unsettled_.empty());
 }
 
 asio::awaitable<void> ProducePipeline::shut_down() {
@@ -259,6 +263,7 @@ void ProducePipeline::pump() {
     for (auto& [leader, request] : plans) {
       Lane& lane = lanes_[leader];
       ++lane.in_flight;
+      CHECK(lane.in_flight <= options_.in_flight_max && !request.parts.empty());
       if (request.begins) ++lane.beginning;
       request.place = lane.planned++;
       start_encoding(request);
@@ -306,6 +311,9 @@ bool ProducePipeline::plan_round(Plans* plans) {
     request.parts.emplace_back(queue, batch);
     batch->is_in_flight = true;
     ++queue->in_flight;
+    // Only the sequences of a producer that the leader knows keep two batches in order.
+    CHECK(queue->in_flight == 1 ||
+          (options_.is_idempotent && queue->has_begun && !queue->is_repeating));
     is_any = true;
   }
   return is_any;
@@ -326,6 +334,9 @@ std::shared_ptr<ProducePipeline::Batch> ProducePipeline::sendable(const Queue& q
 }
 
 void ProducePipeline::number(Queue& queue, Batch& batch, Request& request) {
+  // With a new sequence, the leader would not recognize a duplicate.
+  CHECK(!batch.is_in_doubt && !batch.is_in_flight);
+  CHECK(batch.attempts == 0 || !is_transactional());
   Numbering& own = queue.numbering;
   const std::int32_t count = batch.records.record_count();
   if (is_transactional() || own.identity.id < 0) own.identity = session_->identity();
@@ -378,6 +389,8 @@ asio::awaitable<void> ProducePipeline::send(std::shared_ptr<ProducePipeline> sel
   --lane.in_flight;
   if (request.begins) --lane.beginning;
   --self->at_work_;
+  CHECK(lane.beginning >= 0 && lane.beginning <= lane.in_flight &&
+        lane.in_flight <= self->at_work_);
   self->take_response(request, response);
   self->changed_.set();
   self->pump();

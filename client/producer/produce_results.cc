@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/producer/produce_pipeline.h"
+#include "protocol/base/check.h"
 
 namespace fencepost::client {
 
@@ -28,6 +29,7 @@ void ProducePipeline::take_response(const Request& request,
   }
   for (const auto& [queue, batch] : request.parts) {
     const TopicPartition& id = queue->partition;
+    CHECK(batch->is_in_flight && queue->in_flight > 0);
     batch->is_in_flight = false;
     --queue->in_flight;
     if (!response)
@@ -149,6 +151,7 @@ void ProducePipeline::refuse(Queue& queue, const std::shared_ptr<Batch>& batch,
 
 std::vector<std::shared_ptr<ProduceBatch>> ProducePipeline::split(
     Queue& queue, const std::shared_ptr<Batch>& batch, const std::set<std::int64_t>& cuts) {
+  CHECK(queue.batches.front() == batch && !batch->is_in_flight);
   std::vector<std::shared_ptr<Batch>> pieces;
   for (Batch& it : pieces_of(*batch, cuts, &codecs())) {
     if (!pieces.empty()) unsettled_.emplace(batch->serial, &queue);
@@ -229,9 +232,13 @@ void ProducePipeline::remove(Queue& queue, const std::shared_ptr<Batch>& batch,
   const auto place = std::ranges::find(queue.batches, batch);
   if (place == queue.batches.end()) return;
   queue.batches.erase(place);
+  CHECK(unsettled_.contains(batch->serial) && buffered_bytes_ >= batch->bytes);
+  CHECK(failure != nullptr || batch->attempts > 0);
   unsettled_.erase(unsettled_.find(batch->serial));
   buffered_bytes_ -= batch->bytes;
   buffered_records_ -= static_cast<std::size_t>(batch->records.record_count());
+  CHECK(unsettled_.empty() == (buffered_records_ == 0) &&
+        unsettled_.empty() == (buffered_bytes_ == 0));
   const bool may_be_written = batch->is_in_doubt || batch->is_in_flight;
   if (batch->receipt != nullptr)
     batch->receipt->parts[batch->first_index] = {batch->records.record_count(), base_offset,

@@ -2,6 +2,7 @@
 // an outcome.
 #include "client/producer/transactional_producer.h"
 #include "client/group/offset_topics.h"
+#include "protocol/base/check.h"
 
 namespace fencepost::client {
 
@@ -229,6 +230,9 @@ asio::awaitable<ProducerOutcome> bump_epoch(std::shared_ptr<State> state) {
 
 template <class State>
 asio::awaitable<ProducerOutcome> end(std::shared_ptr<State> state, bool committed) {
+  // A batch that follows the markers would join the next transaction, or hang.
+  CHECK(!state->is_transactional() || state->pipeline->buffered_records() == 0);
+  CHECK(!committed || (state->phase == Phase::committing && !state->pipeline->failure()));
   state->is_uncertain = false;
   Attempt<protocol::EndTxnResponse> attempt = [state, committed](bool fresh) {
     return end_once(state, committed, fresh);
@@ -311,6 +315,8 @@ asio::awaitable<ProducerOutcome> TransactionalProducer::begin() {
     if (!bumped.ok()) co_return bumped;
   }
   if (std::exchange(state->has_stray_record, false)) co_return misuse(stray_record);
+  // No request of the last transaction may be on its way under this epoch.
+  CHECK(!state->needs_new_epoch && !state->pipeline->needs_new_epoch());
   state->session->begin_transaction();
   state->pipeline->begin_transaction(std::exchange(state->markers_are_pending, false));
   state->has_offsets = false;

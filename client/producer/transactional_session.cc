@@ -5,6 +5,7 @@
 
 #include "client/producer/producer_outcome.h"
 #include "client/routing/response_error.h"
+#include "protocol/base/check.h"
 
 namespace fencepost::client {
 
@@ -161,6 +162,7 @@ std::int32_t TransactionalSession::next_sequence(const TopicPartition& partition
 std::int32_t TransactionalSession::reserve_sequence(const TopicPartition& partition,
                                                     std::int32_t count) {
   std::int32_t& next = sequences_[SequenceKey(identity_, partition)];
+  CHECK(next >= 0);
   return std::exchange(next, advance_sequence(next, count));
 }
 
@@ -387,6 +389,7 @@ void TransactionalSession::forget_old_epochs() {
   if (oldest <= 0) return;
   const ProducerIdentity first{identity_.id, 0};
   const ProducerIdentity kept{identity_.id, static_cast<std::int16_t>(oldest)};
+  CHECK(first < kept && kept < identity_);  // the current sequences stay
   sequences_.erase(sequences_.lower_bound(SequenceKey(first, TopicPartition())),
                    sequences_.lower_bound(SequenceKey(kept, TopicPartition())));
 }
