@@ -24,6 +24,7 @@ test('client', executable('client_test', files(
   'partitioner_test.cc',
   'lasting_conditions_test.cc',
   'dialer_test.cc',
+  'tls_files_test.cc',
 ), override_options: unoptimised, link_with: [test_main, client_world],
   dependencies: [client, minibroker, certificates, simulated_cluster, catch2]), suite: ['libraries', 'quick'])
 
@@ -50,9 +51,13 @@ executable('read_to_end', 'read_to_end.cc', override_options: unoptimised,
 executable('differential_driver', 'differential/driver.cc', override_options: unoptimised,
   dependencies: [client_blocking, dependency('nlohmann_json')], build_by_default: false)
 
+executable('releases_driver', 'releases/driver.cc', override_options: unoptimised,
+  dependencies: [client_blocking], build_by_default: false)
+
 client_simulation = executable('client_simulation', files(
   'simulation/actor.cc',
   'simulation/admins.cc',
+  'simulation/backlog_run.cc',
   'simulation/consumers.cc',
   'simulation/liveness.cc',
   'simulation/main.cc',
@@ -82,7 +87,9 @@ test('client in virtual time', executable('virtual_time_test', files(
   'billing_test.cc',
   'bound_transaction_test.cc',
   'commits_test.cc',
+  'compression_test.cc',
   'error_reactions_test.cc',
+  'failed_batch_test.cc',
   'operations_test.cc',
   'porting_test.cc',
   'resume_test.cc',

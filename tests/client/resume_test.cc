@@ -116,18 +116,63 @@ TEST_CASE_METHOD(ResumeScene, "A replay that stops at the group's offset is repe
 TEST_CASE_METHOD(ResumeScene, "An abort at any point of the loop asks nobody", "[resume]") {
   const bool is_bound = GENERATE(true, false);
   const int calls = GENERATE(1, 2, 3);
+  const bool is_member = GENERATE(true, false);
   play([&] {
     write(numbers_below(6));
     LoopInstance it(loop_options(), is_bound);
-    must(it.consumer.assign({one_0}));
+    must(is_member ? it.consumer.subscribe({"one"}) : it.consumer.assign({one_0}));
     copy_batch(it);
-    drop_all(ApiKey::offset_fetch);
+    answered.clear();
     for (int i = 0; i < calls; ++i) it.step();
     REQUIRE(it.consumer.position(one_0) == 4);
     must(it.abort());
     CHECK(it.consumer.position(one_0) == 2);
+    it.poll();
+    CHECK(answered[ApiKey::offset_fetch].empty());
+    must(it.begin());
+    must(it.send());
+    must(it.producer.commit());
     copy_rest(it);
+    // Without a generation, the next transaction checks the group's offset.
+    CHECK(answered[ApiKey::offset_fetch].empty() == is_member);
     CHECK(copies() == numbers_below(6));
+  });
+}
+
+TEST_CASE_METHOD(ResumeScene, "Instances that take turns with assign() repeat nothing",
+                 "[resume]") {
+  const bool is_bound = GENERATE(true, false);
+  play([&] {
+    write(numbers_below(10));
+    LoopInstance first(loop_options(), is_bound);
+    must(first.consumer.assign({one_0}));
+    copy_batch(first);
+    first.open();
+    must(first.producer.abort());
+    LoopInstance second(loop_options({"transactional.id=second"}));
+    must(second.consumer.assign({one_0}));
+    copy_batch(second);
+    if (!is_bound) must(first.consumer.rewind());
+    copy_rest(first);
+    CHECK(copies() == numbers_below(10));
+  });
+}
+
+TEST_CASE_METHOD(ResumeScene,
+                 "A partition that only repeats itself is stuck, while another advances",
+                 "[resume]") {
+  const bool repeats = GENERATE(true, false);
+  play([&] {
+    const Partitions inputs{one_0, {"two", 1}};
+    for (const TopicPartition& id : inputs) write(numbers_below(60), id);
+    LoopInstance it(loop_options());
+    must(it.consumer.assign(inputs));
+    for (int round = 0; round < 24; ++round, self->sleep(1s)) {
+      it.poll();
+      if (repeats && it.batch[0].topic == "one") must(it.consumer.seek(one_0, 0));
+    }
+    const Duration stall = it.consumer.health().since_progress;
+    CHECK((repeats ? stall > 15s : stall < 1500ms));
   });
 }
 

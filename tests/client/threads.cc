@@ -107,6 +107,17 @@ bool reads_in_order_between_seeks(ClientOptions options) {
   return true;
 }
 
+// Workers still have batches to compress when the producer goes.
+void close_under_workers(ClientOptions options) {
+  options.settings.insert(options.settings.end(), {"batch.size=40000", "buffer.memory=9000000"});
+  Producer producer(options);
+  std::string value;
+  for (int i = 0; i < 5000; ++i) value += std::to_string(i * i);
+  insist(producer.send("large", "k", value).wait());
+  for (int i = 0; i < 100; ++i) producer.send("large", std::to_string(i), value);
+  (void)producer.close(std::chrono::milliseconds(20));
+}
+
 void close_under_senders(const ClientOptions& options) {
   Producer producer(options);
   insist(producer.send("in", "k", "v").wait());
@@ -135,6 +146,7 @@ int main(int argc, char** argv) {
   session.stop();
   relay.join();
   close_under_senders(options("linger.ms=0"));
+  close_under_workers(options("compression.level=19"));
   std::puts(is_good ? "ok" : "FAIL a record was duplicated or out of order");
   return is_good ? 0 : 1;
 }

@@ -50,6 +50,7 @@ static rd_kafka_t* client(rd_kafka_type_t type, const char* const* settings) {
   }
   if (type == RD_KAFKA_PRODUCER) {
     set(conf, "compression.type", getenv("CODEC"));
+    if (getenv("LEVEL")) set(conf, "compression.level", getenv("LEVEL"));
     set(conf, "batch.num.messages", "100000");
     set(conf, "queue.buffering.max.messages", "1000000");
     set(conf, "retry.backoff.ms", "1");

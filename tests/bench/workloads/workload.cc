@@ -35,6 +35,7 @@ struct Workload {
     settings.insert(settings.end(), {"bootstrap.servers=" + bootstrap, "group.id=" + output,
                                      "auto.offset.reset=earliest", "enable.auto.commit=false"});
     settings.push_back("compression.type=" + variable("CODEC"));
+    settings.push_back("compression.level=" + variable("LEVEL"));
     if (!variable("CA").empty())
       settings.insert(settings.end(),
                       {"security.protocol=ssl", "ssl.ca.location=" + variable("CA")});

@@ -30,6 +30,10 @@ func options(more ...kgo.Opt) []kgo.Opt {
 	codecs := map[string]kgo.CompressionCodec{
 		"none": kgo.NoCompression(), "lz4": kgo.Lz4Compression(), "zstd": kgo.ZstdCompression(),
 	}
+	if os.Getenv("LEVEL") == "9" {
+		// Its encoder has only four levels, and uses the third for zstd's 6 to 9.
+		codecs["zstd"] = codecs["zstd"].WithLevel(3)
+	}
 	if path := os.Getenv("CA"); path != "" {
 		pem, err := os.ReadFile(path)
 		must(err)

@@ -1,7 +1,9 @@
 // Runs random programs of Producer, Consumer and ExactlyOnceSession under random faults.
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <atomic>
+#include <csignal>
 #include <cstdlib>
 
 #include "protocol/base/text.h"
@@ -20,11 +22,19 @@ constexpr const char* usage = R"(usage: client_simulation [NAME=VALUE...]
   trace=1         print every fault, call and request
   survey=1        list the violations of all seeds, and do not stop or shrink
   twice=1         require each seed to give the same history twice
+  backlogs=40     one in this many seeds also checks a slow consumer with a backlog; 0 for none
   bootstrap=LIST  use these three real brokers, and real threads
 With runs=1000 or more, every situation must be reached.
 )";
 
 using Arguments = std::map<std::string, std::string>;
+
+// Names the seed after a failed CHECK.
+thread_local std::string crash_note;
+
+void print_crash_note(int) {
+  std::ignore = ::write(STDERR_FILENO, crash_note.data(), crash_note.size());
+}
 
 Plan selected_plan(const Arguments& arguments, std::uint64_t seed, const std::vector<int>* faults) {
   Plan plan = draw_plan(seed);
@@ -62,6 +72,7 @@ int search_seeds(const Arguments& arguments) {
   Search search{number("seed"), number("runs"), static_cast<int>(number("jobs"))};
   search.run = [&](std::uint64_t seed, const std::vector<int>* faults) {
     const Plan plan = selected_plan(arguments, seed, faults);
+    crash_note = fmt::format("the run crashed; replay: client_simulation runs=1 seed={}\n", seed);
     RunOptions options;
     if (number("trace") != 0 && faults == nullptr) {
       print_settings(plan);
@@ -76,6 +87,11 @@ int search_seeds(const Arguments& arguments) {
     Duration elapsed{};
     Findings findings =
         number("twice") ? run_twice(plan, elapsed) : run_simulated(plan, options, elapsed);
+    if (!findings.violation && number("backlogs") != 0 && seed % number("backlogs") == 0) {
+      findings.violation = run_backlog(seed, options).violation;
+      if (findings.violation && options.on_violation)
+        options.on_violation(*std::exchange(findings.violation, std::nullopt));
+    }
     virtual_ms += to_milliseconds(elapsed);
     return findings;
   };
@@ -92,7 +108,8 @@ int search_seeds(const Arguments& arguments) {
                static_cast<double>(std::clock()) / CLOCKS_PER_SEC);
     return report.runs < 1000 || report.never_reached().empty() ? 0 : 1;
   }
-  fmt::print("replay  client_simulation runs=1 seed={} faults=0", report.failure->seed);
+  fmt::print("replay  client_simulation runs=1 seed={} backlogs={} faults=0", report.failure->seed,
+             number("backlogs"));
   for (const auto& [fault, text] : report.failure->faults) fmt::print(",{}", fault);
   fmt::print("\n");
   return 1;
@@ -105,12 +122,14 @@ int search_seeds(const Arguments& arguments) {
 int main(int argc, char** argv) try {
   using namespace fencepost::simulation::workload;
   const char* seed = std::getenv("FENCEPOST_SEED");
-  Arguments arguments{{"runs", "100"}, {"seed", seed ? seed : "1"},
-                      {"jobs", "1"},   {"faults", ""},
-                      {"trace", "0"},  {"survey", "0"},
-                      {"twice", "0"},  {"bootstrap", ""}};
+  Arguments arguments{{"runs", "100"},   {"seed", seed ? seed : "1"},
+                      {"jobs", "1"},     {"faults", ""},
+                      {"trace", "0"},    {"survey", "0"},
+                      {"twice", "0"},    {"bootstrap", ""},
+                      {"backlogs", "40"}};
   for (const std::string& it : std::vector<std::string>(argv + 1, argv + argc))
     arguments.at(it.substr(0, it.find('='))) = it.substr(it.find('=') + 1);
+  std::signal(SIGABRT, print_crash_note);
   std::setvbuf(stdout, nullptr, _IOLBF, 0);
   return search_seeds(arguments);
 } catch (const std::exception& error) {

@@ -219,13 +219,13 @@ void add_long_outages(Plan& plan) {
   }
 }
 
+}  // namespace
+
 void drop_replication(minibroker::ClusterSettings& cluster) {
   cluster.min_insync_replicas = cluster.transaction_state_log_min_isr = 1;
   cluster.offsets_topic_replication_factor = cluster.transaction_state_log_replication_factor = 1;
   for (minibroker::TopicSettings& it : cluster.topics) it.replication_factor = 1;
 }
-
-}  // namespace
 
 const Program& Plan::program(const std::string& name) const {
   return *std::ranges::find(programs, name, &Program::name);

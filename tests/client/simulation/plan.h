@@ -59,6 +59,7 @@ struct Plan {
   [[nodiscard]] const Program& program(const std::string& name) const;
 };
 
+void drop_replication(minibroker::ClusterSettings& cluster);
 // `prefix` opens the names of topics, groups and transactional ids.
 Plan draw_plan(std::uint64_t seed, const std::string& prefix = {});
 

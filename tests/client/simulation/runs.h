@@ -15,6 +15,8 @@ struct RunOptions {
 
 // Adds the run's virtual time to `elapsed`.
 Findings run_simulated(const Plan& plan, const RunOptions& options, Duration& elapsed);
+// A cluster of its own without faults, whose one consumer is slow.
+Findings run_backlog(std::uint64_t seed, const RunOptions& options);
 // With real threads, TCP and the system's clock. Whoever runs the brokers injects the faults.
 Findings run_on_brokers(std::uint64_t seed, const std::string& bootstrap,
                         const RunOptions& options);

@@ -1,0 +1,143 @@
+// What becomes of polled records when abort() is called outside their transaction.
+#include "tests/client/loop_scene.h"
+
+namespace fencepost::client {
+
+namespace {
+
+class FailureScene : public LoopScene {
+ protected:
+  // It has committed 0 and 1 of six records, and holds 2 and 3.
+  LoopInstance holding_second_batch() {
+    write(numbers_below(6));
+    LoopInstance it(loop_options());
+    must(it.consumer.assign({one_0}));
+    it.open();
+    must(it.producer.commit());
+    it.poll();
+    return it;
+  }
+  Strings copies_after(LoopInstance& it) {
+    for (int calls = 0; calls < 20; ++calls) it.step();
+    CHECK_FALSE(it.has_ended);
+    return copies();
+  }
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(FailureScene, "A transaction with output takes a failed batch", "[failed batch]") {
+  play([&] {
+    write(numbers_below(6));
+    LoopInstance it(loop_options());
+    must(it.consumer.assign({one_0}));
+    for (int round = 0; round < 3; ++round) {
+      it.poll();
+      must(it.abort());
+      must(it.begin());
+      must(it.send());
+      must(it.producer.commit());
+    }
+    CHECK(copies_after(it) == numbers_below(6));
+    CHECK(warnings.empty());
+  });
+}
+
+TEST_CASE_METHOD(FailureScene, "Nothing else skips a failed batch, and its return is reported",
+                 "[failed batch]") {
+  const std::string next = GENERATE("poll", "empty transaction", "poll in a transaction",
+                                    "plain commit", "send_offsets", "new producer");
+  CAPTURE(next);
+  play([&] {
+    LoopInstance it = holding_second_batch();
+    must(it.abort());
+    if (next == "empty transaction") must(it.begin()), must(it.producer.commit());
+    if (next == "poll in a transaction")
+      must(it.begin()), it.poll(), must(it.send()), must(it.producer.commit());
+    if (next == "plain commit") must(it.consumer.commit());
+    if (next == "new producer") it.producer = Producer(loop_options());
+    if (next == "send_offsets") {
+      must(it.producer.begin());
+      must(it.producer.send_offsets(it.consumer.positions(), it.consumer.group_metadata()));
+      must(it.producer.commit());
+    }
+    CHECK(copies_after(it) == numbers_below(6));
+    CHECK(warnings.find("one-0 from offset 2") != std::string::npos);
+  });
+}
+
+TEST_CASE_METHOD(FailureScene, "Output does not commit beside the return of its records",
+                 "[failed batch]") {
+  play([&] {
+    LoopInstance it = holding_second_batch();
+    must(it.abort());
+    must(it.begin());
+    must(it.send());
+    it.poll();
+    must(it.send());
+    CHECK(it.producer.commit().next == NextStep::abort);
+    must(it.abort());
+    CHECK(copies_after(it) == numbers_below(6));
+  });
+}
+
+TEST_CASE_METHOD(FailureScene, "A seek after an abort stands, unless its transaction aborts",
+                 "[failed batch]") {
+  const std::string next = GENERATE("polls", "commits", "aborts");
+  CAPTURE(next);
+  play([&] {
+    LoopInstance it = holding_second_batch();
+    must(it.abort());
+    must(it.consumer.seek(one_0, 3));
+    if (next == "polls") it.poll();
+    must(it.begin());
+    it.producer.send({"two", {}, "2", {}, 0});
+    must(next == "commits" ? it.producer.commit() : it.abort());
+    CHECK(copies_after(it) ==
+          (next == "polls" ? Strings{"0", "1", "3", "4", "5"} : numbers_below(6)));
+  });
+}
+
+TEST_CASE_METHOD(FailureScene, "An abort keeps every bound consumer exact", "[failed batch]") {
+  const std::string other_is = GENERATE("idle", "holding a batch", "in a transaction");
+  const std::string batch_is = GENERATE("dropped", "committed", "extended");
+  if (other_is == "idle" && batch_is == "extended") return;  // the same calls as "dropped"
+  CAPTURE(other_is, batch_is);
+  play([&] {
+    LoopInstance it = holding_second_batch();
+    write({"x"}, {"two", 1});
+    Consumer other(loop_options({"group.id=other"}));
+    must(it.producer.init(other));
+    must(other.assign({{"two", 1}}));
+    if (other_is != "idle") REQUIRE(read(other) == Strings{"x"});
+    if (other_is == "in a transaction") must(it.producer.begin(other));
+    must(it.abort());
+    if (batch_is != "dropped") {
+      Batch more;
+      if (batch_is == "extended") must(it.consumer.poll(more, 5s));
+      must(it.begin());
+      must(it.send());
+      for (const ConsumedRecord& record : more) it.producer.send({"two", {}, record.value, {}, 0});
+      CHECK(it.producer.commit().next == (more.empty() ? NextStep::none : NextStep::abort));
+      must(it.abort());
+    }
+    CHECK(copies_after(it) == numbers_below(6));
+    CHECK(read(other) == Strings{"x"});
+  });
+}
+
+TEST_CASE_METHOD(FailureScene, "A consumer that is bound after another's abort skips nothing",
+                 "[failed batch]") {
+  play([&] {
+    write(numbers_below(6));
+    LoopInstance it(loop_options());
+    Consumer other(loop_options({"group.id=other"}));
+    must(it.producer.init(other));
+    must(it.consumer.assign({one_0}));
+    it.poll();
+    must(it.abort());
+    CHECK(copies_after(it) == numbers_below(6));
+  });
+}
+
+}  // namespace fencepost::client

@@ -1,0 +1,116 @@
+"""Runs generated transaction loops with today's library and with released ones.
+
+Wherever a release commits every record once, today's library must. The exception is a loop whose calls the releases
+understand in opposite ways: it may stand still, if it loses nothing, duplicates nothing and gets a warning.
+
+usage: compare.py BOOTSTRAP FIRST_SEED PROGRAMS DRIVER RELEASED_DRIVER...
+"""
+
+import contextlib
+import subprocess
+import sys
+import uuid
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from typing import NamedTuple
+
+from loops import Design, Loop, MustAbort
+
+SETTINGS = ["enable.auto.commit=false", "auto.offset.reset=earliest", "linger.ms=0"]
+
+
+class MustExit(Exception):
+    """A call has returned an error at which the loop ends."""
+
+
+class Driver:
+    def __init__(self, program: str) -> None:
+        command = [program, "bootstrap.servers=" + sys.argv[1], *SETTINGS]
+        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        self.calls: list[str] = []
+        self.has_warned = False
+
+    def __call__(self, *words: object) -> list[str]:
+        print(*words, file=self.process.stdin, flush=True)
+        step, warnings, *results = self.process.stdout.readline().split()
+        self.calls.append(" ".join(map(str, [*words, "->", step, *results])))
+        self.has_warned |= warnings != "0"
+        if step != "ok":
+            raise MustAbort if step == "abort" else MustExit(self.calls[-1])
+        return results
+
+    def close(self) -> None:
+        self.process.kill()
+        self.process.communicate()
+
+
+class Outcome(NamedTuple):
+    design: Design
+    missing: list[str]
+    lost: list[str]  # missing, and behind the group's offset
+    repeated: list[str]
+    has_warned: bool
+    calls: list[str]
+
+    def is_exact(self) -> bool:
+        return not self.missing and not self.repeated
+
+
+def run(program: str, seed: int) -> Outcome:
+    prefix = uuid.uuid4().hex[:10] + "-"
+    with contextlib.closing(Driver(program)) as call:
+        loop = Loop(seed, call, prefix)
+        call("writer", "producer")
+        for topic in [*loop.design.sources, "out"]:
+            call("writer", "create", prefix + topic, loop.design.partitions)
+        partitions = sorted({it[:2] for it in loop.input})
+        for source, index in partitions:
+            call("writer", "send", prefix + source, index, *(it for it in loop.input if it[:2] == (source, index)))
+        call("writer", "flush")
+        with contextlib.suppress(MustExit):
+            loop.run()
+        calls = call.calls.copy()
+        loop.producer("abort")
+        call("writer", "send", prefix + "out", 0, "end")
+        call("reader", "consumer")
+        call("reader", "assign", prefix + "out", 0)
+        output: Counter[str] = Counter()
+        while "end" not in output:
+            output.update(call("reader", "poll", sys.maxsize))
+        committed = {(source, index): int(loop.consumer(source, "committed", prefix + source, index)[0]) for source, index in partitions}
+    missing = [it for it in loop.wanted if str(it) not in output]
+    lost = [str(it) for it in missing if it.offset < committed[it[:2]]]
+    return Outcome(loop.design, list(map(str, missing)), lost, [it for it in output if output[it] > 1], call.has_warned, calls)
+
+
+def verdict_of(today: Outcome, released: list[Outcome]) -> str:
+    exact = [it.is_exact() for it in released]
+    if today.is_exact():
+        return "exact, as in every release" if all(exact) else "exact, as in one release" if any(exact) else "exact only today"
+    if not any(exact):
+        return "never exact"
+    is_safe = today.has_warned and not today.lost and not today.repeated
+    return "stopped with a warning" if today.design.is_ambiguous() and not all(exact) and is_safe else "BROKEN"
+
+
+def compare(seed: int) -> str:
+    today, *released = (run(it, seed) for it in sys.argv[4:])
+    verdict = verdict_of(today, released)
+    if verdict == "BROKEN":
+        summary = f"BROKEN seed {seed}: {today.design}: missing {today.missing}, repeated {today.repeated}"
+        print("\n  ".join([summary, *(today.calls if sys.argv[3] == "1" else [])]), flush=True)
+    return verdict
+
+
+def main() -> bool:
+    first, count = map(int, sys.argv[2:4])
+    with ThreadPoolExecutor(6) as pool:
+        verdicts = Counter(pool.map(compare, range(first, first + count)))
+    for verdict, times in verdicts.most_common():
+        print(f"{times:5} {verdict}")
+    has_evidence = count < 20 or verdicts["exact, as in every release"] > 0
+    return has_evidence and "BROKEN" not in verdicts
+
+
+if __name__ == "__main__":
+    sys.exit(0 if main() else 1)

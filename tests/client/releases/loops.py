@@ -1,0 +1,175 @@
+"""Generates transaction loops, right and wrong ones. The calls depend only on the seed and on the library's results."""
+
+import random
+from collections.abc import Callable
+from typing import NamedTuple
+
+RECORDS = 18  # in each partition
+BATCH = 3
+TURNS_MAX = 70
+
+
+class MustAbort(Exception):
+    """A call has returned NextStep::abort."""
+
+
+class Record(NamedTuple):
+    source: str
+    partition: int
+    offset: int
+
+    def __str__(self) -> str:
+        return f"{self.source}:{self.partition}:{self.offset}"
+
+
+class Design(NamedTuple):
+    sources: str  # a letter for each consumer of the one producer
+    partitions: int
+    ownership: str  # with a lease, two instances use assign() in turns
+    binds: bool
+    binds_at_init: bool
+    order: str
+    on_bad_record: tuple[str, ...]
+    keeps_others: bool  # after a failure, it still processes the batches of the other consumers
+    has_guard: bool  # it calls abort() at the end of every turn
+    filters: bool  # it opens no transaction for a batch without output
+
+    def is_ambiguous(self) -> bool:
+        """Whether it polls on after an abort() just as a loop does that wants the records again."""
+        return self.has_guard and self.filters
+
+
+def draw_design(dice: random.Random) -> Design:
+    reactions = [("abort",), ("abort", "rewind"), ("rewind",), ("abort", "commit"), ("abort", "seek", "commit"), ("seek", "commit")]
+    return Design(
+        sources=dice.choice(["a", "ab"]),
+        partitions=dice.choice([1, 1, 2]),
+        ownership=dice.choice(["subscribe", "assign", "lease"]),
+        binds=dice.random() < 0.75,
+        binds_at_init=dice.random() < 0.5,
+        order=dice.choice(["poll first", "poll first", "poll all first", "begin first"]),
+        on_bad_record=dice.choice(reactions),
+        keeps_others=dice.random() < 0.5,
+        has_guard=dice.random() < 0.3,
+        filters=dice.random() < 0.3,
+    )
+
+
+class Loop:
+    """Copies its sources to the topic "out". `prefix` opens the names of topics, groups and transactional ids."""
+
+    def __init__(self, seed: int, call: Callable[..., list[str]], prefix: str) -> None:
+        self.dice = random.Random(seed)
+        self.design = design = draw_design(self.dice)
+        self.call, self.prefix, self.instance = call, prefix, 0
+        self.input = [Record(s, p, o) for s in design.sources for p in range(design.partitions) for o in range(RECORDS)]
+        self.wanted = [it for it in self.input if not design.filters or not BATCH <= it.offset < 3 * BATCH]
+        self.bad = set(self.dice.sample(self.wanted, self.dice.randint(0, 3)))
+        self.doomed = set(self.dice.sample(self.wanted, self.dice.randint(0, 3)))  # their first transaction aborts
+
+    def producer(self, *words: object) -> None:
+        self.call(f"p{self.instance}", *words)
+
+    def consumer(self, source: str, *words: object) -> list[str]:
+        return self.call(f"{source}{self.instance}", *words)
+
+    def start(self) -> None:
+        design = self.design
+        self.producer("producer", f"transactional.id={self.prefix}{self.instance}")
+        for source in design.sources:
+            self.consumer(source, "consumer", f"group.id={self.prefix}{source}", f"max.poll.records={BATCH}")
+            self.producer("init", f"{source}{self.instance}" if design.binds and design.binds_at_init else "")
+            if design.ownership == "subscribe":
+                self.consumer(source, "subscribe", self.prefix + source)
+            for partition in range(0 if design.ownership == "subscribe" else design.partitions):
+                self.consumer(source, "assign", self.prefix + source, partition)
+
+    def poll(self, source: str) -> list[Record]:
+        fields = [it.split(":") for it in self.consumer(source, "poll", RECORDS)]
+        return [Record(source, int(partition), int(offset)) for _, partition, offset in fields]
+
+    def begin(self, source: str) -> None:
+        self.producer("begin", f"{source}{self.instance}" if self.design.binds else "")
+
+    def react(self, source: str, batch: list[Record]) -> list[Record]:
+        """Handles a batch with a bad record, and returns the part that is to be committed."""
+        steps = self.design.on_bad_record
+        if "abort" in steps:
+            self.producer("abort")
+        if "rewind" in steps:
+            self.consumer(source, "rewind")
+        if "commit" not in steps:
+            self.bad -= set(batch)
+            return []
+        if "seek" not in steps:
+            return batch
+        count = 1 + min(batch.index(it) for it in self.bad if it in batch)
+        ends = {it.partition: it.offset + 1 for it in batch[:count]} | {it.partition: it.offset for it in reversed(batch[count:])}
+        for partition, end in ends.items():
+            self.consumer(source, "seek", self.prefix + source, partition, end)
+        return batch[:count]
+
+    def process(self, source: str, batch: list[Record]) -> bool:
+        """Returns False after a failure."""
+        is_open = self.design.order == "begin first"
+        if not is_open and self.bad & set(batch) and not (batch := self.react(source, batch)):
+            return False
+        output = [it for it in batch if it in self.wanted]
+        if not is_open and not output:
+            return True
+        try:
+            if not is_open:
+                self.begin(source)
+            self.producer("send", self.prefix + "out", 0, *output)
+            if not self.design.binds:
+                self.producer("send_offsets", f"{source}{self.instance}")
+            if not self.doomed & set(batch):
+                self.producer("commit")
+                return True
+            self.doomed -= set(batch)
+        except MustAbort:
+            pass
+        self.producer("abort")
+        if not self.design.binds and not self.pass_lease(0.7):
+            self.consumer(source, "rewind")
+        return False
+
+    def pass_lease(self, chance: float) -> bool:
+        if self.design.ownership != "lease" or self.dice.random() >= chance:
+            return False
+        self.instance = 1 - self.instance
+        for source in self.design.sources:
+            self.consumer(source, "rewind")
+        return True
+
+    def turn(self) -> bool:
+        """Returns whether there was input."""
+        design, instance = self.design, self.instance
+        batches = {it: self.poll(it) for it in design.sources if design.order == "poll all first"}
+        for source in design.sources:
+            if design.order == "begin first":
+                self.begin(source)
+            if source not in batches:
+                batches[source] = self.poll(source)
+            if not self.process(source, batches[source]) and (not design.keeps_others or instance != self.instance):
+                self.drop([it for it in batches if it > source and instance == self.instance])
+                return True
+        return any(batches.values())
+
+    def drop(self, sources: list[str]) -> None:
+        """A loop that has bound all its consumers may leave their batches to abort()."""
+        design = self.design
+        if not (design.binds and design.binds_at_init and "rewind" not in design.on_bad_record):
+            for source in sources:
+                self.consumer(source, "rewind")
+
+    def run(self) -> None:
+        for instance in range(2 if self.design.ownership == "lease" else 1):
+            self.instance = instance
+            self.start()
+        for _ in range(TURNS_MAX):
+            if not self.turn():
+                return
+            if self.design.has_guard:
+                self.producer("abort")
+            self.pass_lease(0.2)
