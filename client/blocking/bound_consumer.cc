@@ -66,10 +66,16 @@ bool BoundConsumer::has_uncommitted() const {
   return !monitor_->is_closed() && receiver_->assignment().has_uncommitted();
 }
 
-void BoundConsumer::fail_batch(std::uint64_t abort, bool is_ambiguous) const {
+bool BoundConsumer::has_polled_since(std::uint64_t event) const {
+  const Lock lock = monitor_->enter();
+  return !monitor_->is_closed() && receiver_->assignment().last_poll() >= event;
+}
+
+void BoundConsumer::fail_batch(std::uint64_t abort, FailedBatch::Blame blame,
+                               bool is_demanded) const {
   const Lock lock = monitor_->enter();
   if (!monitor_->is_closed() && !receiver_->join_transaction(between_transactions))
-    receiver_->failed_batch().mark(abort, is_ambiguous);
+    receiver_->failed_batch().mark(abort, blame, is_demanded);
 }
 
 }  // namespace fencepost::client

@@ -28,8 +28,9 @@ class BoundConsumer {
                        ConsumerGroupMetadata& group) const;
   void rewind() const;
   [[nodiscard]] bool has_uncommitted() const;
+  [[nodiscard]] bool has_polled_since(std::uint64_t event) const;
   // As FailedBatch::mark().
-  void fail_batch(std::uint64_t abort, bool is_ambiguous) const;
+  void fail_batch(std::uint64_t abort, FailedBatch::Blame blame, bool is_demanded) const;
 
   // These two take no lock.
   [[nodiscard]] bool is_same(const BoundConsumer& other) const {

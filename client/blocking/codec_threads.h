@@ -3,9 +3,7 @@
 #pragma once
 
 #include <asio/any_io_executor.hpp>
-#include <condition_variable>
-#include <deque>
-#include <mutex>
+#include <memory>
 #include <thread>
 #include <vector>
 
@@ -20,20 +18,16 @@ class CodecThreads final : public CodecWorkers {
 
   void submit(Job job) override;
   [[nodiscard]] std::size_t job_bytes_min() const override { return std::size_t{8} << 10; }
-  // Waits for the running jobs, and starts no other.
+  // No job starts or reports afterwards. It does not wait for a running one, which can take
+  // seconds.
   void stop();
 
  private:
-  void serve();
+  struct Queue;
 
-  asio::any_io_executor executor_;
+  std::shared_ptr<Queue> queue_;
   std::size_t threads_max_;
-  std::mutex mutex_;
-  std::condition_variable has_news_;
-  std::deque<Job> jobs_;
-  std::vector<std::thread> threads_;
-  std::size_t busy_ = 0;
-  bool is_stopped_ = false;
+  std::vector<std::thread> threads_;  // under the queue's lock
 };
 
 }  // namespace fencepost::client

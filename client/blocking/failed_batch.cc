@@ -5,11 +5,13 @@
 
 namespace fencepost::client {
 
-void FailedBatch::mark(std::uint64_t abort, bool is_ambiguous) {
+void FailedBatch::mark(std::uint64_t abort, Blame blame, bool is_demanded) {
   marked_abort_ = abort;
   if (mark_ || !assignment_.has_uncommitted()) return;
-  mark_ = Mark{{}, is_ambiguous};
-  for (const TopicPartition& id : assignment_.partitions()) assignment_.find(id)->stored.reset();
+  // Two consumers must not make each other's transactions abort for ever.
+  mark_ = Mark{{}, blame, blame != Blame::certain && !(is_demanded && has_refused_)};
+  if (blame != Blame::unlikely)
+    for (const TopicPartition& id : assignment_.partitions()) assignment_.find(id)->stored.reset();
   runtime_.monitor()->notify();
 }
 
@@ -31,13 +33,14 @@ void FailedBatch::clear() {
 }
 
 std::optional<Checkpoint::Position> FailedBatch::resume_position(const TopicPartition& id) const {
-  if (!mark_ || mark_->sought.contains(id)) return std::nullopt;
+  if (!mark_ || mark_->blame == Blame::unlikely || mark_->sought.contains(id)) return std::nullopt;
   const Checkpoint::Work work = assignment_.find(id)->checkpoint->state().work;
   return work.is_uncommitted() ? std::optional(work.resume) : std::nullopt;
 }
 
 // An open transaction may have output for the records before the seek, so they stay uncommitted.
 void FailedBatch::keep_seek(Assignment::Partition& partition) {
+  if (mark_->blame == Blame::unlikely) return;
   if (mark_->has_transaction)
     return partition.checkpoint->note_stored(partition.checkpoint->state().work.end);
   const Assignment::Start start = partition.start;
@@ -51,16 +54,18 @@ void FailedBatch::rewind() {
   std::string first;
   for (const TopicPartition& id : assignment_.partitions()) {
     Assignment::Partition& partition = *assignment_.find(id);
-    if (const std::optional<Checkpoint::Position> resume = resume_position(id)) {
-      if (first.empty()) first = to_string(id) + " from offset " + std::to_string(resume->offset);
-      assignment_.rewind(partition, true);
-    } else if (partition.checkpoint->state().work.is_uncommitted()) {
+    const Checkpoint::Work work = partition.checkpoint->state().work;
+    if (!work.is_uncommitted()) continue;
+    if (mark_->sought.contains(id)) {
       keep_seek(partition);
+      continue;
     }
+    if (first.empty()) first = to_string(id) + " from offset " + std::to_string(work.resume.offset);
+    assignment_.rewind(partition, true);
   }
   const Mark mark = *std::exchange(mark_, std::nullopt);
   if (!assignment_.forget_orphaned() && first.empty()) return;
-  if (mark.is_ambiguous)
+  if (mark.may_be_held)
     stale_output_before_ = UINT64_MAX;
   else if (mark.sought.empty())
     stale_output_before_ = std::max(stale_output_before_, runtime_.host().event_number());
@@ -73,21 +78,34 @@ void FailedBatch::rewind() {
       WarningCause::transaction);
 }
 
+void FailedBatch::warn_of_claim() {
+  runtime_.cluster().warn("claimed batch",
+                          "a transaction commits records that were polled before abort(), so they "
+                          "will not come again; it needs the output of all of them",
+                          WarningCause::transaction);
+}
+
 Failure FailedBatch::settle(std::uint64_t first_output) {
   const bool has_output = first_output != 0;
-  if (mark_ && has_output && mark_->sought.empty()) mark_.reset();
+  if (mark_ && has_output && mark_->sought.empty()) {
+    if (mark_->blame != Blame::unlikely) warn_of_claim();
+    mark_.reset();
+  }
   rewind();
-  if (first_output < std::exchange(stale_output_before_, 0) && has_output)
+  if (has_output)
+    has_refused_ = std::min(first_output, assignment_.last_poll()) < stale_output_before_;
+  if (has_output && has_refused_)
     return Problem{Scope::transaction, Cause::aborted,
                    "an earlier abort() made the consumer repeat records whose output may be in "
                    "this transaction already"};
   if (missed_abort_ == 0) return {};
   for (const TopicPartition& id : assignment_.partitions()) {
     const Checkpoint::Work work = assignment_.find(id)->checkpoint->state().work;
-    const bool is_taken = has_output && work.first_poll == assignment_.last_poll();
-    if (work.is_uncommitted() && work.first_poll < missed_abort_ && !is_taken)
+    if (!work.is_uncommitted() || work.first_poll >= missed_abort_) continue;
+    if (!has_output || work.first_poll != assignment_.last_poll())
       return Problem{Scope::transaction, Cause::aborted,
                      "abort() came before begin(consumer), and could not rewind " + to_string(id)};
+    warn_of_claim();
   }
   return {};
 }

@@ -14,12 +14,19 @@ namespace fencepost::client {
 // All calls need the runtime's lock. An event is a Host::event_number().
 class FailedBatch {
  public:
+  // Whether the abort was for these records. If it was not, the application may still hold them.
+  enum class Blame {
+    certain,
+    likely,    // another consumer has records too, but this one was bound last
+    unlikely,  // so its positions and seeks work as if there had been no abort
+  };
+
   FailedBatch(Runtime& runtime, Assignment& assignment)
       : runtime_(runtime), assignment_(assignment) {}
 
-  // Marks the uncommitted records. If `is_ambiguous`, the abort may have been for another consumer,
-  // and the application may still hold them.
-  void mark(std::uint64_t abort, bool is_ambiguous);
+  // Marks the uncommitted records. `is_demanded`: the abort follows a commit that a consumer
+  // refused.
+  void mark(std::uint64_t abort, Blame blame, bool is_demanded);
   // The consumer is being bound to a producer, whose last abort() it may have missed.
   void note_binding(std::uint64_t last_abort);
   void note_begin();
@@ -28,7 +35,7 @@ class FailedBatch {
   void clear();
 
   [[nodiscard]] bool is_pending() const { return mark_.has_value(); }
-  // Where the next poll will rewind this assigned partition to, if it will.
+  // The position to report for an assigned partition, if the next poll will rewind it.
   [[nodiscard]] std::optional<Checkpoint::Position> resume_position(const TopicPartition& id) const;
   // Rewinds the marked records, with a warning. A seek since the abort stands.
   void rewind();
@@ -39,10 +46,12 @@ class FailedBatch {
  private:
   struct Mark {
     std::set<TopicPartition> sought;
-    bool is_ambiguous = false;
+    Blame blame = Blame::certain;
+    bool may_be_held = false;      // by the application
     bool has_transaction = false;  // one has begun since
   };
 
+  void warn_of_claim();
   void keep_seek(Assignment::Partition& partition);
 
   Runtime& runtime_;
@@ -51,6 +60,7 @@ class FailedBatch {
   std::uint64_t marked_abort_ = 0;
   std::uint64_t missed_abort_ = 0;
   std::uint64_t stale_output_before_ = 0;  // earlier output may be for records that were rewound
+  bool has_refused_ = false;               // the last transaction with output, for that reason
 };
 
 }  // namespace fencepost::client

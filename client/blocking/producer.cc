@@ -47,6 +47,7 @@ struct Producer::State {
     lock.unlock();
     const Failure refusal = source.take_offsets(first_output, offsets, group);
     lock.lock();
+    has_refusal = refusal.has_value();
     if (refusal) sender.note_failure(*refusal);
     // commit() reports its failure.
     if (const Failure unsent = sender.send_offsets(lock, std::move(offsets), group))
@@ -84,9 +85,19 @@ struct Producer::State {
     if (!lock.owns_lock()) return;
     int batches = rewind_consumer(lock) ? 1 : 0;
     const std::vector<BoundConsumer> all = consumers;
+    const std::uint64_t last_begin = sender.last_begin();
+    const bool is_demanded = std::exchange(has_refusal, false);
     lock.unlock();
     for (const BoundConsumer& it : all) batches += it.has_uncommitted() ? 1 : 0;
-    for (const BoundConsumer& it : all) it.fail_batch(last_abort, batches > 1);
+    for (const BoundConsumer& it : all) {
+      using Blame = FailedBatch::Blame;
+      const bool is_last = &it == &all.back();
+      // A batch that was held through another consumer's transaction may meet that one's scope
+      // guard.
+      const bool is_certain = batches <= 1 && (is_last || it.has_polled_since(last_begin));
+      const Blame doubtful = is_last ? Blame::likely : Blame::unlikely;
+      it.fail_batch(last_abort, is_certain ? Blame::certain : doubtful, is_demanded);
+    }
     lock.lock();
   }
 
@@ -101,8 +112,9 @@ struct Producer::State {
   Runtime runtime;
   Sender sender{runtime};
   std::vector<BoundConsumer> consumers;  // an open transaction is for the last
-  std::atomic<std::uint64_t> last_abort =
-      0;  // an event; that of a plain transaction does not count
+  bool has_refusal = false;              // that one has refused the commit
+  // An event. The abort of a plain transaction does not count.
+  std::atomic<std::uint64_t> last_abort = 0;
   Readiness readiness{runtime, [this] { return sender.reports().due_count() > 0; }};
 };
 

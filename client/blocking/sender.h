@@ -44,6 +44,8 @@ class Sender {
   [[nodiscard]] bool is_step_running() const { return is_step_running_; }
   // The event of the open transaction's first record, or 0.
   [[nodiscard]] std::uint64_t first_output() const { return transaction_.first_output; }
+  // The event at which the last transaction began, or 0.
+  [[nodiscard]] std::uint64_t last_begin() const { return transaction_.begin_event; }
   Runtime& runtime() { return runtime_; }
   DeliveryReports& reports() { return reports_; }
   void add_to(Statistics& statistics) const;

@@ -39,7 +39,7 @@ TEST_CASE_METHOD(FailureScene, "A transaction with output takes a failed batch",
       must(it.producer.commit());
     }
     CHECK(copies_after(it) == numbers_below(6));
-    CHECK(warnings.empty());
+    CHECK(warnings.find("will not come again") != std::string::npos);
   });
 }
 
@@ -99,7 +99,7 @@ TEST_CASE_METHOD(FailureScene, "A seek after an abort stands, unless its transac
 }
 
 TEST_CASE_METHOD(FailureScene, "An abort keeps every bound consumer exact", "[failed batch]") {
-  const std::string other_is = GENERATE("idle", "holding a batch", "in a transaction");
+  const std::string other_is = GENERATE("idle", "holding a batch", "in a transaction", "done");
   const std::string batch_is = GENERATE("dropped", "committed", "extended");
   if (other_is == "idle" && batch_is == "extended") return;  // the same calls as "dropped"
   CAPTURE(other_is, batch_is);
@@ -111,6 +111,7 @@ TEST_CASE_METHOD(FailureScene, "An abort keeps every bound consumer exact", "[fa
     must(other.assign({{"two", 1}}));
     if (other_is != "idle") REQUIRE(read(other) == Strings{"x"});
     if (other_is == "in a transaction") must(it.producer.begin(other));
+    if (other_is == "done") must(it.producer.begin(other)), must(it.producer.commit());
     must(it.abort());
     if (batch_is != "dropped") {
       Batch more;
@@ -122,7 +123,61 @@ TEST_CASE_METHOD(FailureScene, "An abort keeps every bound consumer exact", "[fa
       must(it.abort());
     }
     CHECK(copies_after(it) == numbers_below(6));
-    CHECK(read(other) == Strings{"x"});
+    CHECK(read(other) == (other_is == "done" ? Strings() : Strings{"x"}));
+  });
+}
+
+TEST_CASE_METHOD(FailureScene, "Another consumer's abort does not make a seek drop records",
+                 "[failed batch]") {
+  play([&] {
+    LoopInstance it = holding_second_batch();
+    Consumer other(loop_options({"group.id=other"}));
+    must(it.producer.begin(other));
+    must(it.abort());
+    CHECK(it.consumer.position(one_0) == 4);
+    must(it.consumer.seek(one_0, 3));
+    it.open();
+    must(it.abort());
+    CHECK(copies_after(it) == numbers_below(6));
+  });
+}
+
+TEST_CASE_METHOD(FailureScene, "Output for a batch that is already rewound does not commit",
+                 "[failed batch]") {
+  play([&] {
+    LoopInstance it = holding_second_batch();
+    must(it.abort());
+    must(it.begin());
+    must(it.producer.commit());
+    must(it.begin());
+    must(it.send());
+    CHECK(it.producer.commit().next == NextStep::abort);
+    must(it.abort());
+    CHECK(copies_after(it) == numbers_below(6));
+  });
+}
+
+TEST_CASE_METHOD(FailureScene, "Two consumers do not abort each other for ever", "[failed batch]") {
+  play([&] {
+    write(numbers_below(6));
+    LoopInstance first(loop_options());
+    LoopInstance second(loop_options({"group.id=other"}));
+    Producer& producer = first.producer;
+    for (LoopInstance* it : {&first, &second})
+      must(producer.init(it->consumer)), must(it->consumer.assign({one_0}));
+    for (int round = 0; round < 12; ++round) {
+      for (LoopInstance* it : {&first, &second})
+        if (it->batch.empty()) must(it->consumer.poll(it->batch, 1s));
+      LoopInstance& it = round % 2 == 0 ? first : second;
+      must(producer.begin(it.consumer));
+      for (const ConsumedRecord& record : std::exchange(it.batch, {}))
+        producer.send({"two", {}, record.value, {}, 0});
+      if (round > 0 && producer.commit()) continue;
+      must(producer.abort());
+      first.batch = {}, second.batch = {};
+    }
+    const Strings all = copies();
+    for (const std::string& it : numbers_below(6)) CHECK(std::ranges::count(all, it) == 2);
   });
 }
 
