@@ -101,8 +101,9 @@ constexpr SettingKey rows[] = {
      choice("none gzip snappy lz4 zstd inherit", "none, gzip, snappy, lz4 or zstd"), "none",
      writers | command, "", guarded},
     {"compression.level", level(-1, 22, "a number from -1 to 22"), "-1", writers | command,
-     "For gzip (up to 9), lz4 (up to 12) or zstd; -1 selects the codec's default. This key and the "
-     "codec's own replace each other. An invalid level causes a warning, and is ignored"},
+     "-1 selects the codec's default. gzip takes a level above 9 as 9, and lz4 one above 12 as 12. "
+     "This key and the codec's own replace each other. A value outside a key's range is ignored, "
+     "with a warning"},
     {"compression.gzip.level", level(-1, 9, "a number from -1 to 9"), "-1", writers | command},
     {"compression.lz4.level", level(1, 17, "a number from 1 to 17"), "9", writers | command,
      "As in Java, 9 selects the fast compressor, and any other level the slower LZ4 HC"},

@@ -1,7 +1,11 @@
 #include "client/settings/tls_files.h"
 
+#include <openssl/err.h>
+#include <openssl/pem.h>
+
 #include <filesystem>
 
+#include "client/settings/openssl_objects.h"
 #include "client/text/text_file.h"
 #include "protocol/base/text.h"
 
@@ -38,11 +42,36 @@ bool ends_inside_pem_block(std::string_view pem) {
          begin.starts_with(pem.substr(pem.rfind('\n') + 1));
 }
 
+bool is_cut(const std::string& before, const std::string& now) {
+  return now != before && (now.empty() || ends_inside_pem_block(now));
+}
+
+// A certificate may be issued ahead of its time, or by a CA whose clock is ahead.
+bool is_not_valid_yet(const std::string& chain) {
+  const OpensslPointer<BIO> bio(BIO_new_mem_buf(chain.data(), static_cast<int>(chain.size())),
+                                &BIO_free_all);
+  std::string no_password;  // a null one would make OpenSSL prompt on the terminal
+  const OpensslPointer<X509> leaf(
+      PEM_read_bio_X509_AUX(bio.get(), nullptr, nullptr, no_password.data()), &X509_free);
+  ERR_clear_error();
+  return leaf != nullptr && X509_cmp_current_time(X509_get0_notBefore(leaf.get())) > 0;
+}
+
+// A folder's reader passes over a file without a certificate, even if it has had one until now.
+Result<void> check_authority_files(const TlsSettings& old, const TlsSettings& renewed) {
+  for (const auto& [path, pem] : renewed.authority_files) {
+    const auto before = old.authority_files.find(path);
+    if (before != old.authority_files.end() && is_cut(before->second, pem))
+      return invalid_argument("the CA file " + quoted_value(path) + " is incomplete");
+  }
+  return {};
+}
+
 Result<void> check_renewal(const protocol::tls::ContextSettings& old,
                            const protocol::tls::ContextSettings& renewed) {
-  const auto is_cut = [](const std::string& before, const std::string& now) {
-    return now != before && (now.empty() || ends_inside_pem_block(now));
-  };
+  if (renewed.certificate_chain != old.certificate_chain &&
+      is_not_valid_yet(renewed.certificate_chain))
+    return invalid_argument("the client's certificate is not valid yet");
   if (is_cut(old.certificate_chain, renewed.certificate_chain))
     return invalid_argument("the client's certificate chain is incomplete");
   if (is_cut(old.authorities, renewed.authorities))
@@ -68,10 +97,11 @@ Result<void> TlsFiles::load() {
   digests_.clear();
   Result<TlsSettings> read = read_tls_settings(settings_);
   if (!read) return read.error();
-  if (current_.loaded != nullptr)
-    if (Result<void> whole = check_renewal(current_.loaded->settings.context, read->context);
-        !whole)
-      return whole;
+  if (current_.loaded != nullptr) {
+    const TlsSettings& old = current_.loaded->settings;
+    if (Result<void> whole = check_authority_files(old, *read); !whole) return whole;
+    if (Result<void> usable = check_renewal(old.context, read->context); !usable) return usable;
+  }
   Result<Context> context = Context::make(Context::Side::client, read->context);
   if (!context) return context.error();
   current_ = {std::make_shared<const Loaded>(Loaded{std::move(*read), std::move(*context)}), ""};

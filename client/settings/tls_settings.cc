@@ -67,7 +67,8 @@ bool is_hashed_name(const std::filesystem::path& path) {
 }
 
 // In a hashed folder OpenSSL trusts only the hashed names, so we do the same.
-Result<std::string> read_authority_folder(const Setting& setting) {
+Result<std::string> read_authority_folder(const Setting& setting,
+                                          std::map<std::string, std::string>& by_file) {
   std::set<std::filesystem::path> files;
   std::error_code failure;
   for (std::filesystem::directory_iterator it(setting.value, failure), end; it != end;
@@ -81,23 +82,24 @@ Result<std::string> read_authority_folder(const Setting& setting) {
     const bool is_certificate = extension == ".pem" || extension == ".crt" || extension == ".cer";
     if (!(is_hashed ? is_hashed_name(path) : is_certificate)) continue;
     const Result<std::string> bytes = read_setting_file(path, setting.name);
-    if (!bytes) continue;
-    if (const auto certificates = read_trust_store(*bytes, ""))
-      pem.append(*certificates).append("\n");
+    const Result<std::string> certificates = bytes ? read_trust_store(*bytes, "") : bytes;
+    by_file[path] = certificates ? *certificates : "";
+    if (certificates) pem.append(*certificates).append("\n");
     if (pem.size() > setting_bytes_max) return invalid_argument(folder + " holds more than 16 MiB");
   }
   if (pem.empty()) return invalid_argument(folder + " holds no readable certificate");
   return pem;
 }
 
-Result<std::string> read_authorities(SettingReader& reader) {
+Result<std::string> read_authorities(SettingReader& reader,
+                                     std::map<std::string, std::string>& by_file) {
   const Setting store =
       store_setting(reader, {"ssl.truststore.certificates", "ssl.truststore.location"});
   if (store.value.empty() || (store.name == "ssl.ca.location" && store.value == "probe"))
     return std::string();
   std::error_code failure;
   if (store.name.ends_with(".location") && std::filesystem::is_directory(store.value, failure))
-    return read_authority_folder(store);
+    return read_authority_folder(store, by_file);
   Result<std::string> bytes = store_bytes(store);
   if (!bytes) return bytes;
   const bool has_password = is_jks(*bytes) || is_pkcs12(*bytes);
@@ -149,7 +151,7 @@ Result<TlsSettings> read_tls_settings(const Settings& settings) {
   SettingReader reader(settings);
   TlsSettings tls;
   protocol::tls::ContextSettings& context = tls.context;
-  context.authorities = reader.take(read_authorities(reader));
+  context.authorities = reader.take(read_authorities(reader, tls.authority_files));
   ClientIdentity identity = reader.take(read_identity(reader, context.authorities));
   ERR_clear_error();  // left by probing formats and passwords
   context.certificate_chain = std::move(identity.certificate_chain);

@@ -9,6 +9,8 @@ namespace fencepost::client {
 struct TlsSettings {
   protocol::tls::ContextSettings context;
   bool verifies_host = true;
+  // The certificates of each file in a CA folder, by its path; empty for a file that has none.
+  std::map<std::string, std::string> authority_files = {};
 };
 
 // Reads the stores that the settings name. Errors: invalid_argument, io; they name the setting.

@@ -1,11 +1,13 @@
 // Renewed TLS files, and the system's lowest protocol version.
 #include <openssl/conf.h>
+#include <openssl/pem.h>
 #include <unistd.h>
 
 #include <filesystem>
 #include <fstream>
 
 #include "client/settings/configuration.h"
+#include "client/settings/openssl_objects.h"
 #include "tests/certificates.h"
 
 #include "tests/catch.h"
@@ -117,6 +119,35 @@ TEST_CASE_METHOD(RenewalWorld, "A half-written file keeps the old ones, with a w
   }
   put(file, before + last);
   CHECK(connect() == "CN=new");
+}
+
+TEST_CASE_METHOD(RenewalWorld, "A half-written file in a CA folder keeps its old certificate",
+                 "[tls]") {
+  set("ssl.ca.location=" + folder);
+  put("a.pem", authority.certificate);
+  put("b.pem", tests::make_authority("other").certificate);
+  REQUIRE(connect() == "CN=old");
+  put("a.pem", authority.certificate.substr(0, GENERATE(0U, 200U)));
+  CHECK(connect() == "CN=old");
+  CHECK(warning.find("a.pem") != std::string::npos);
+  std::filesystem::remove(folder + "/a.pem");
+  CHECK(connect() == "nobody");
+}
+
+TEST_CASE_METHOD(RenewalWorld, "A certificate is not used before its time", "[tls]") {
+  REQUIRE(connect() == "CN=old");
+  const std::string pem = renewed.certificate + authority.private_key;
+  const OpensslPointer<BIO> bio(BIO_new_mem_buf(pem.c_str(), -1), &BIO_free_all);
+  const OpensslPointer<X509> early(PEM_read_bio_X509(bio.get(), nullptr, nullptr, nullptr),
+                                   &X509_free);
+  const OpensslPointer<EVP_PKEY> key(PEM_read_bio_PrivateKey(bio.get(), nullptr, nullptr, nullptr),
+                                     &EVP_PKEY_free);
+  X509_gmtime_adj(X509_getm_notBefore(early.get()), 3'600);
+  REQUIRE(X509_sign(early.get(), key.get(), EVP_sha256()) > 0);
+  put("certificate", to_der(early.get(), &i2d_X509));
+  put("key", renewed.private_key);
+  CHECK(connect() == "CN=old");
+  CHECK(warning.find("not valid yet") != std::string::npos);
 }
 
 TEST_CASE_METHOD(RenewalWorld, "The system's MinProtocol is never lowered", "[tls]") {
