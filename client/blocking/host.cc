@@ -66,7 +66,10 @@ class ThreadHost : public Host {
   std::shared_ptr<Monitor> monitor() override { return monitor_; }
   Clock& clock() override { return clock_; }
   Transport& transport() override { return transport_; }
-  CodecWorkers* codec_workers() override { return &workers_; }
+  // With a fast codec, the application and the I/O thread keep two processors busy by themselves.
+  CodecWorkers* codec_workers(bool is_fast_codec) override {
+    return is_fast_codec && std::thread::hardware_concurrency() <= 2 ? nullptr : &workers_;
+  }
 
   Result<void> on_stop_signal(std::function<void()> handler) override {
     try {

@@ -33,7 +33,7 @@ class Host {
   virtual Clock& clock() = 0;
   virtual Transport& transport() = 0;
   // Null if the I/O thread has to compress.
-  virtual CodecWorkers* codec_workers() { return nullptr; }
+  virtual CodecWorkers* codec_workers(bool /*is_fast_codec*/) { return nullptr; }
   // Runs the handler on the executor at the first SIGINT or SIGTERM. Needs the lock. Errors as of
   // start().
   virtual Result<void> on_stop_signal(std::function<void()> handler) = 0;

@@ -17,6 +17,11 @@ asio::awaitable<void> keep_result(asio::awaitable<Failure> task,
   result->emplace(std::move(failure));
 }
 
+bool has_fast_codec(const PipelineOptions& options) {
+  return options.compression == protocol::CompressionType::snappy ||
+         (options.compression == protocol::CompressionType::lz4 && !options.compression_level);
+}
+
 }  // namespace
 
 Runtime::Runtime(const ClientOptions& options, ClientRole role)
@@ -36,7 +41,7 @@ Runtime::Runtime(const ClientOptions& options, ClientRole role, std::shared_ptr<
   const auto run_unlocked = [this](const std::function<void()>& work) { monitor_->step_out(work); };
   if (producer.pipeline.compression != protocol::CompressionType::none) {
     producer.pipeline.run_unlocked = run_unlocked;
-    producer.pipeline.workers = host_->codec_workers();
+    producer.pipeline.workers = host_->codec_workers(has_fast_codec(producer.pipeline));
   }
   settings_.receiver.fetcher.run_unlocked = run_unlocked;
   for (const std::string& it : settings_.warnings) logger_.warn(WarningCause::settings, it);

@@ -93,7 +93,7 @@ class Process::SimulatedHost : public client::Host,
   std::shared_ptr<client::Monitor> monitor() override { return monitor_; }
   Clock& clock() override { return *this; }
   Transport& transport() override { return *this; }
-  client::CodecWorkers* codec_workers() override { return &workers_; }
+  client::CodecWorkers* codec_workers(bool) override { return &workers_; }
   Result<void> on_stop_signal(std::function<void()> handler) override {
     on_signal_ = std::move(handler);
     return {};
