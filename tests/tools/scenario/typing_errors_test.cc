@@ -8,8 +8,8 @@
 #include "tests/effort.h"
 #include "tests/tools/scenario/scenario_text.h"
 #include "tools/cli/read_input.h"
+#include "tools/scenario/language/indentation.h"
 #include "tools/scenario/parse/excerpts.h"
-#include "tools/scenario/parse/indentation.h"
 #include "tools/scenario/parse/parser.h"
 
 #include "tests/catch.h"

@@ -9,7 +9,7 @@
 #include "tools/course/grade/repair.h"
 #include "tools/course/grade/submitted_text.h"
 #include "tools/scenario/language/answer.h"
-#include "tools/scenario/parse/indentation.h"
+#include "tools/scenario/language/indentation.h"
 #include "tools/scenario/parse/parser.h"
 #include "tools/scenario/parse/parser_parts.h"
 

@@ -45,7 +45,7 @@ function searchNotice(search) {
   return notice(
     search.ok && search.judged && !counterexample && !unmet.length && !unchecked ? "good" : "bad",
     variant ? `Variant ${variant}. ${title}` : title,
-    (counterexample?.why ?? size).split("\n").map((line) => element("p", {}, line)),
+    ...(counterexample?.why ?? size).split("\n").map((line) => element("p", {}, line)),
     list("ul", [...search.never_as_expected, ...unmet, ...coverage]),
   );
 }

@@ -11,7 +11,7 @@
 #include <sstream>
 
 #include "protocol/base/utf8.h"
-#include "tools/scenario/parse/indentation.h"
+#include "tools/scenario/language/indentation.h"
 
 namespace fencepost::scenario {
 

@@ -1,9 +1,11 @@
 scenario_sources += files(
   'answer.cc',
+  'client_words.cc',
   'cluster_settings.cc',
   'cluster_step_checks.cc',
   'document.cc',
   'fold.cc',
+  'indentation.cc',
   'matching.cc',
   'mistakes.cc',
   'naming.cc',

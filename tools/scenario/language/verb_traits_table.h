@@ -9,7 +9,7 @@
 
 namespace fencepost::scenario {
 
-inline constexpr auto verb_traits = std::to_array<VerbTraits>({
+inline constexpr auto actor_verb_traits = std::to_array<VerbTraits>({
     {Verb::init_producer_id, "init_producer_id", Effect::markers, Duty::start_up,
      Transaction::ends},
     {Verb::add_partitions_to_txn, "add_partitions_to_txn", Effect::writes, Duty::add,
@@ -67,6 +67,9 @@ inline constexpr auto verb_traits = std::to_array<VerbTraits>({
     {Verb::list_partition_reassignments, "list_partition_reassignments", Effect::anything,
      Duty::none, Transaction::none},
     {Verb::request, "request", Effect::configuration, Duty::none, Transaction::none},
+});
+
+inline constexpr auto world_verb_traits = std::to_array<VerbTraits>({
     {Verb::clock_advance, "clock.advance", Effect::time, Duty::none, Transaction::none},
     {Verb::await, "await", Effect::waiting_step, Duty::none, Transaction::none},
     {Verb::release, "release", Effect::waiting_step, Duty::none, Transaction::none},
@@ -94,6 +97,10 @@ inline constexpr auto verb_traits = std::to_array<VerbTraits>({
     {Verb::elect, "elect", Effect::cluster, Duty::none, Transaction::none},
     {Verb::move_coordinator, "move_coordinator", Effect::cluster, Duty::none, Transaction::none},
     {Verb::note, "note", Effect::nothing, Duty::none, Transaction::none},
+    {Verb::await_workers, "await_workers", Effect::nothing, Duty::none, Transaction::none},
+});
+
+inline constexpr auto worker_verb_traits = std::to_array<VerbTraits>({
     {Verb::fold, "fold", Effect::reads, Duty::add, Transaction::none},
     {Verb::snapshot, "snapshot", Effect::writes, Duty::write, Transaction::adds},
     {Verb::load, "load", Effect::anything, Duty::start_up, Transaction::none},
@@ -107,11 +114,14 @@ inline constexpr auto verb_traits = std::to_array<VerbTraits>({
     {Verb::ignore, "ignore", Effect::anything, Duty::none, Transaction::none},
     {Verb::restart, "restart", Effect::anything, Duty::none, Transaction::none},
     {Verb::exit, "exit", Effect::anything, Duty::none, Transaction::none},
-    {Verb::await_workers, "await_workers", Effect::nothing, Duty::none, Transaction::none},
 });
 
 constexpr VerbTraits traits_of(Verb verb) {
-  return *std::ranges::find(verb_traits, verb, &VerbTraits::id);
+  for (const VerbTraits& it : actor_verb_traits)
+    if (it.id == verb) return it;
+  for (const VerbTraits& it : world_verb_traits)
+    if (it.id == verb) return it;
+  return *std::ranges::find(worker_verb_traits, verb, &VerbTraits::id);
 }
 
 }  // namespace fencepost::scenario

@@ -2,13 +2,13 @@
 #include <algorithm>
 
 #include "protocol/error_code.h"
+#include "tools/scenario/language/client_words.h"
 #include "tools/scenario/language/matching.h"
 #include "tools/scenario/language/request/expected_fields.h"
 #include "tools/scenario/language/request/request_fields.h"
 #include "tools/scenario/language/saved_values.h"
 #include "tools/scenario/language/values.h"
 #include "tools/scenario/language/words.h"
-#include "tools/scenario/parse/client_words.h"
 #include "tools/scenario/parse/parser.h"
 #include "tools/scenario/parse/parser_parts.h"
 

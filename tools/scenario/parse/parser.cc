@@ -5,9 +5,9 @@
 
 #include "protocol/base/text.h"
 #include "tools/scenario/language/cluster_step_checks.h"
+#include "tools/scenario/language/indentation.h"
 #include "tools/scenario/language/values.h"
 #include "tools/scenario/language/words.h"
-#include "tools/scenario/parse/indentation.h"
 #include "tools/scenario/parse/parser_parts.h"
 
 namespace fencepost::scenario {

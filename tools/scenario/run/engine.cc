@@ -56,14 +56,14 @@ class VariantRun {
     return properties_;
   }
 
-  bool is_reachable() const { return is_reachable_; }
+  [[nodiscard]] bool is_reachable() const { return is_reachable_; }
 
  private:
   Duration elapsed() { return world().clock().now() - start_; }
 
   World& world() { return stage_.world(); }
 
-  bool has_workers() const { return !variant_.workers.empty(); }
+  [[nodiscard]] bool has_workers() const { return !variant_.workers.empty(); }
 
   void cut_short(const std::string& reason) {
     ending_ = RunProperties::Ending::skipped;
@@ -228,12 +228,12 @@ class VariantRun {
     report_.failure(text);
   }
 
-  const Outcome* written_outcome(const Step& step) const {
+  [[nodiscard]] const Outcome* written_outcome(const Step& step) const {
     return step.expect ? step.expect->in(variant_.name) : nullptr;
   }
 
   // What is expected of a step: beside it, or where it is awaited or released.
-  const Outcome* expected_of(const Step& step) const {
+  [[nodiscard]] const Outcome* expected_of(const Step& step) const {
     if (const Outcome* own = written_outcome(step)) return own;
     const std::optional<std::string> name = step.as ? step.as : step.hold;
     if (!name) return nullptr;

@@ -8,15 +8,13 @@ namespace fencepost::scenario {
 
 namespace {
 
-using Standing = Instance::Standing;
-
 bool is_classic(const Instance& it) {
   return it.program->has_protocol(Worker::Protocol::eager) ||
          it.program->has_protocol(Worker::Protocol::cooperative);
 }
 
 bool is_joining_with(const Instance& one, const Instance& other) {
-  return one.standing == Standing::joining &&
+  return one.standing == Instance::Standing::joining &&
          one.program->worker.group == other.program->worker.group;
 }
 
@@ -47,8 +45,9 @@ bool has_group_news(const Instance& instance, const Stage& stage, const ClusterV
   if (instance.program->has_protocol(Worker::Protocol::none)) return false;
   const minibroker::GroupState* group = view.group(instance.program->worker.group);
   // A new coordinator knows nothing of a JoinGroup that was waiting.
-  if (instance.standing == Standing::joining) return group != nullptr && group->state == "Stable";
-  if (instance.standing != Standing::settled) return true;
+  if (instance.standing == Instance::Standing::joining)
+    return group != nullptr && group->state == "Stable";
+  if (instance.standing != Instance::Standing::settled) return true;
   if (group == nullptr) return false;
   if (!instance.is_member(stage, view)) return true;
   return is_classic(instance) ? group->state != "Stable"
@@ -59,7 +58,7 @@ bool awaits_other_member(const Instance& instance, std::span<const Instance> all
                          const Stage& stage, const ClusterView& view) {
   return std::ranges::any_of(all, [&](const Instance& it) {
     return &it != &instance && it.program->worker.group == instance.program->worker.group &&
-           it.standing != Standing::joining && it.is_member(stage, view);
+           it.standing != Instance::Standing::joining && it.is_member(stage, view);
   });
 }
 
@@ -77,16 +76,16 @@ void Membership::go_on(Instance& instance) {
 
 void Membership::rebalance(Instance& instance) {
   if (!is_classic(instance)) return reconcile(instance);
-  if (instance.standing < Standing::must_join) {
-    instance.standing = Standing::settled;
+  if (instance.standing < Instance::Standing::must_join) {
+    instance.standing = Instance::Standing::settled;
     take_news(instance, send(instance.program->client_step(Verb::heartbeat)));
-    if (instance.standing != Standing::must_join || !instance.agenda.empty()) return;
+    if (instance.standing != Instance::Standing::must_join || !instance.agenda.empty()) return;
   }
-  const bool was_joining = instance.standing == Standing::joining;
+  const bool was_joining = instance.standing == Instance::Standing::joining;
   if (!was_joining)
     instance.join_rank = static_cast<int>(std::ranges::count_if(
         instances_, [&](const Instance& it) { return is_joining_with(it, instance); }));
-  instance.standing = Standing::joining;
+  instance.standing = Instance::Standing::joining;
   if (awaits_other_member(instance, instances_, stage_, host_.look()))
     return announce_join(instance);
   // With several members, the next turn chooses their order.
@@ -101,7 +100,7 @@ void Membership::take_news(Instance& instance, const std::string& outcome) {
   const bool is_evicted = code == unknown_member_id || code == illegal_generation ||
                           code == fenced_member_epoch || code == group_id_not_found;
   if (!is_evicted && code != rebalance_in_progress) return;
-  instance.standing = Standing::must_join;
+  instance.standing = Instance::Standing::must_join;
   instance.is_evicted = is_evicted;
   CallbackRunner runner(instance, host_);
   if (is_evicted || instance.program->has_protocol(Worker::Protocol::eager))
@@ -119,7 +118,7 @@ void Membership::announce_join(Instance& instance) {
     return host_.note_end({&step, "NONE", run->answer.detail}, run.get());
   }
   host_.note_end({&step, outcome}, run.get());
-  instance.standing = Standing::must_join;
+  instance.standing = Instance::Standing::must_join;
   // A static member that has restarted gets its assignment without a rebalance.
   if (outcome == "NONE") outcome = send(instance.program->client_step(Verb::sync_group));
   if (outcome == "NONE") return take_assignment(instance);
@@ -143,7 +142,7 @@ void Membership::complete_round(Instance& first) {
   std::vector<std::shared_ptr<StepRun>> runs(members.size());
   for (std::size_t i = 0; i < members.size(); ++i) {
     runs[i] = host_.stepper().finish(*members[i]->program->client_step(Verb::join).as).run;
-    members[i]->standing = Standing::must_join;
+    members[i]->standing = Instance::Standing::must_join;
   }
   for (std::size_t i = 0; i < members.size(); ++i) {
     const std::string& outcome = runs[i]->answer.outcome;
@@ -169,8 +168,8 @@ void Membership::schedule_assignment(Instance& instance) {
   const bool is_asked_to_rejoin =
       is_classic(instance) &&
       instance.actor(stage_).members.at(instance.program->worker.group)->must_rejoin();
-  instance.standing =
-      revoked.empty() && !is_asked_to_rejoin ? Standing::settled : Standing::must_join;
+  instance.standing = revoked.empty() && !is_asked_to_rejoin ? Instance::Standing::settled
+                                                             : Instance::Standing::must_join;
   CallbackRunner runner(instance, host_);
   runner.schedule(Callback::on_revoked, revoked);
   runner.take_over(difference_of(assigned, instance.owned()));
@@ -194,7 +193,7 @@ void Membership::reconcile(Instance& instance) {
   const std::string outcome =
       send(instance.program->client_step(is_new ? Verb::join : Verb::heartbeat));
   if (outcome != "NONE") return take_news(instance, outcome);
-  if (instance.standing == Standing::must_join) spread_assignment(instance);
+  if (instance.standing == Instance::Standing::must_join) spread_assignment(instance);
   if (instance.assignment(stage_) != instance.owned())
     host_.note_end({&instance.program->turn_step(TurnKind::rebalance), "NONE",
                     assignment_remark(instance, stage_)});
@@ -214,7 +213,8 @@ void Membership::spread_assignment(const Instance& changed) {
 // Their responses show at the next poll. A heartbeat does not bring an evicted member back.
 void Membership::send_heartbeats(const Instance* silent) {
   for (const Instance& it : instances_) {
-    if (&it == silent || it.standing == Standing::joining || it.identity(stage_).first.empty())
+    if (&it == silent || it.standing == Instance::Standing::joining ||
+        it.identity(stage_).first.empty())
       continue;
     host_.stepper()
         .start(it.program->client_step(Verb::heartbeat), {"CANNOT_CONNECT"})

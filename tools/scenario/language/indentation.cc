@@ -1,12 +1,12 @@
-#include "tools/scenario/parse/indentation.h"
+#include "tools/scenario/language/indentation.h"
 
 #include <algorithm>
 #include <string>
 #include <utility>
 
 #include "protocol/base/text.h"
+#include "tools/scenario/language/client_words.h"
 #include "tools/scenario/language/words.h"
-#include "tools/scenario/parse/client_words.h"
 
 namespace fencepost::scenario {
 

@@ -1,4 +1,4 @@
-#include "tools/scenario/parse/client_words.h"
+#include "tools/scenario/language/client_words.h"
 
 #include <algorithm>
 #include <array>
