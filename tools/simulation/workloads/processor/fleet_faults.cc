@@ -24,6 +24,7 @@ void FleetFaults::note_loss(const Fault& fault, std::int64_t offset) const {
     checker.note_input_start(offset);
   } else {
     staff.expect_truncation();
+    checker.update();  // a worker can have fetched a record that was appended in this very step
     (fault.topic == input_topic ? checker.input() : checker.snapshots()).lose_from(offset);
     if (fault.topic == snapshot_topic) checker.note_snapshot_loss();
   }
