@@ -43,6 +43,7 @@ fencing_sources = files(
   'partition/topic_growth.cc',
   'partition/topic_watch.cc',
   'partition/workers.cc',
+  'runtime/memory_watch.cc',
   'runtime/processor.cc',
   'runtime/settings.cc',
   'runtime/test_driver.cc',

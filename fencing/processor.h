@@ -120,8 +120,8 @@ class Processor {
   // Transient failures are logged and retried without limit. Errors: invalid_argument or io for a
   // wrong setting; cannot_connect when no broker responds within request.timeout.ms of the start;
   // refused for a missing topic or ACL, by the safety policy, or for a bad record; stalled after
-  // recovery_timeout; malformed for a foreign snapshot; closed after a second signal. The committed
-  // state is consistent in every case.
+  // recovery_timeout; malformed for a foreign snapshot; closed after a second signal; io
+  // when memory runs out. The committed state is consistent in every case.
   Result<void> run();
   // May be called from any thread, from the fold, and before run().
   void stop();

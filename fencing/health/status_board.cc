@@ -3,11 +3,17 @@
 namespace fencepost::fencing {
 
 void StatusBoard::post(const Row& row) {
-  const std::scoped_lock lock(mutex_);
+  constexpr std::int64_t growth_bytes = 1 << 20;
+  std::unique_lock lock(mutex_);
   Row& posted = rows_[row.status.partition];
   state_bytes_ += row.status.state_bytes - posted.status.state_bytes;
   peak_state_bytes_ = std::max(peak_state_bytes_, state_bytes_);
   posted = row;
+  watched_state_bytes_ = std::min(watched_state_bytes_, state_bytes_);
+  if (!on_growth_ || state_bytes_ < watched_state_bytes_ + growth_bytes) return;
+  watched_state_bytes_ = state_bytes_;
+  lock.unlock();
+  on_growth_();
 }
 
 bool StatusBoard::has_state_shrunk() {

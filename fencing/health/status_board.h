@@ -2,6 +2,7 @@
 // is read, so it shows even while one of them is stuck.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -48,6 +49,8 @@ class StatusBoard {
   // Whether the state of all partitions has lost a quarter, and at least 8 MiB, of its peak since
   // this last returned true.
   bool has_state_shrunk();
+  // post() calls it each time that the state has grown by another MiB. Set it before any post().
+  void watch_growth(std::function<void()> on_growth) { on_growth_ = std::move(on_growth); }
 
  private:
   mutable std::mutex mutex_;
@@ -58,6 +61,8 @@ class StatusBoard {
   int workers_ = 1;
   std::int64_t state_bytes_ = 0;
   std::int64_t peak_state_bytes_ = 0;
+  std::int64_t watched_state_bytes_ = 0;  // the lowest since the last call of on_growth_
+  std::function<void()> on_growth_;
   std::map<std::int32_t, Row> rows_;
 };
 

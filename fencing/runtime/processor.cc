@@ -16,6 +16,7 @@
 
 #include "client/network/system_clock.h"
 #include "client/routing/retry.h"
+#include "fencing/runtime/memory_watch.h"
 #include "fencing/runtime/settings.h"
 #include "fencing/runtime/worker_threads.h"
 #include "fencing/topic_check.h"
@@ -58,7 +59,12 @@ class Processor::Runtime {
     if (processor_) return invalid_argument("Processor::run() was called twice");
     has_run_ = true;
     Result<void> ended = prepare();
-    if (ended) ended = run_event_loop();
+    try {
+      if (ended) ended = run_event_loop();
+    } catch (const std::bad_alloc&) {
+      ended =
+          Error{ErrorKind::io, "out of memory; " + describe_state_size(options_.input, status())};
+    }
     if (!ended) board_->set_error(ended.error().text);
     board_->set_phase(ProcessorPhase::stopped);
     return ended;
@@ -112,6 +118,11 @@ class Processor::Runtime {
                                              : resolve_settings(options_, fold_);
     if (!settings) return settings.error();
     settings->processor.board = board_;
+    board_->watch_growth([this] {
+      if (const std::optional<std::string> text = memory_.check(read_memory_use()))
+        options_.log(LogLevel::warning,
+                     *text + "; " + describe_state_size(options_.input, status()));
+    });
     settings->processor.task.workers = workers_ =
         std::make_shared<WorkerThreads>(settings->threads);
     transport_ = settings->transport;
@@ -194,6 +205,7 @@ class Processor::Runtime {
   std::shared_ptr<StatusBoard> start_ = options_.deployment ? options_.deployment->start : nullptr;
   std::atomic<bool> has_run_ = false;
   ProcessorCounters counters_;
+  MemoryWatch memory_;
   client::SystemClock clock_;
   client::TcpTransport transport_;
   asio::io_context io_{1};

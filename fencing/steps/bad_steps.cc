@@ -1,6 +1,7 @@
 #include "fencing/steps/bad_steps.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <exception>
 
 #include "fencing/packed/packed_record.h"
@@ -24,6 +25,14 @@ std::string shortened(std::string_view text, std::size_t size_max) {
 std::string current_exception_text() {
   try {
     throw;
+  } catch (const std::bad_alloc& thrown) {
+    // A corrupt length in a record can ask for any amount, while there is room for the largest
+    // state.
+    constexpr std::size_t probe_bytes = 100'000'000;
+    void* const volatile probe = std::malloc(probe_bytes);
+    if (probe == nullptr) throw;
+    std::free(probe);
+    return thrown.what();
   } catch (const std::exception& thrown) {
     return thrown.what();
   } catch (...) {

@@ -21,7 +21,8 @@ struct BadStep {
   std::string_view reason;
 };
 
-// Call it inside a catch block.
+// Call it inside a catch block. It rethrows a std::bad_alloc if the process is out of memory,
+// because no record is at fault then.
 std::string current_exception_text();
 
 ProcessorEvent event_of(EventCause cause, const BadStep& step);
