@@ -10,12 +10,22 @@
 
 namespace fencepost::fencing {
 
+namespace {
+
+constexpr std::string_view check_in_prefix = "check-in-";
+constexpr const char* absence_value = "absent";
+
+}  // namespace
+
 client::Task<void> DeploymentLog::read() {
   std::vector<std::string> topics(1, topic());
   const Result<protocol::MetadataResponse> metadata =
       co_await cluster_.refresh_metadata(std::move(topics));
   if (!metadata) co_return metadata.error();
   for (const auto& it : metadata->topics) {
+    for (const auto& listed : it.partitions)
+      if (listed.partition_index == 0 && listed.leader_id < 0)
+        co_return Error{ErrorKind::stalled, to_string(partition_) + " has no leader"};
     if (it.error_code == protocol::ErrorCode::none) co_return co_await read_past(-1);
     if (!client::is_missing(it.error_code))
       co_return client::error_of("Metadata of " + topic(), it.error_code);
@@ -24,8 +34,12 @@ client::Task<void> DeploymentLog::read() {
   co_return Result<void>();
 }
 
-client::Task<void> DeploymentLog::check_in() {
-  return append("check-in", "");
+client::Task<void> DeploymentLog::check_in(const std::string& group) {
+  return append(group.empty() ? "check-in" : std::string(check_in_prefix) + group, "");
+}
+
+client::Task<void> DeploymentLog::note_absence(const std::string& group) {
+  return append(std::string(check_in_prefix) + group, absence_value);
 }
 
 // The key is unique, or compaction would replace a proposal with one that lost against it.
@@ -82,16 +96,24 @@ client::Task<void> DeploymentLog::read_past(std::int64_t written) {
 
 void DeploymentLog::apply(const protocol::Record& entry) {
   if (!entry.value) return;
+  if (entry.key && entry.key->text().starts_with(check_in_prefix)) {
+    const std::string group(entry.key->text().substr(check_in_prefix.size()));
+    absent_groups_.erase(group);
+    if (entry.value->text() == absence_value) absent_groups_.insert(group);
+  }
   const std::vector<std::string> fields = split_at(entry.value->text(), ':');
   if (fields.size() < 4 || parse_number<std::int64_t>(fields[0]) != entry.offset) return;
   const std::optional<std::int32_t> number = parse_number<std::int32_t>(fields[1]);
   const std::optional<std::int32_t> oldest = parse_number<std::int32_t>(fields[2]);
-  if (number && oldest && *oldest <= *number) record_ = {*number, *oldest, fields[3], true};
+  if (!number || !oldest || *oldest > *number) return;
+  if (*oldest > record_.oldest) replaced_ = record_;
+  record_ = {*number, *oldest, fields[3], true};
 }
 
 void DeploymentLog::forget() {
   end_ = 0;
-  record_ = {};
+  record_ = replaced_ = {};
+  absent_groups_.clear();
 }
 
 }  // namespace fencepost::fencing

@@ -17,6 +17,7 @@ fencing_sources = files(
   'deployment/survey.cc',
   'deployment/topology_runner.cc',
   'deployment/topology_topics.cc',
+  'deployment/unconnected_stages.cc',
   'health/clock_watch.cc',
   'health/events.cc',
   'health/partition_reporter.cc',

@@ -48,9 +48,9 @@ struct TakenOver {
   bool is_input_recreated = false;
   bool needs_commit = false;           // the group's offset differs in its position or topic ids
   std::int64_t committed_offset = -1;  // as the group has it
-  std::string offset_metadata = {};
-  bool is_offset_behind = false;  // the snapshots hold input at or after the group's offset
-  bool may_adopt = false;         // the group has an offset, and the adoption is unused
+  std::string offset_metadata = {};  // of that offset, or of the PositionCopy that stands in for it
+  bool is_offset_behind = false;     // the snapshots hold input at or after the group's offset
+  bool may_adopt = false;            // the group has an offset, and the adoption is unused
 };
 
 std::string transactional_id_of(const PartitionOwnerOptions& options);

@@ -215,14 +215,18 @@ void warn(const RecoveryOptions& options, const TopicPartition& partition,
 void apply(const protocol::Record& record, bool is_borrowed, const RecoveryOptions& options,
            Progress* progress) {
   Recovery& recovery = progress->recovery;
-  ++recovery.records_read;
+  // Before its first flush with snapshots or output, a partition counts as empty.
+  const bool is_position = is_position_record(record);
+  const bool is_counted = !is_position || std::ranges::count(record.headers, flush_header_name,
+                                                             &protocol::RecordHeader::key) > 0;
+  if (is_counted) ++recovery.records_read;
   if (options.on_record_view) {
     options.on_record_view(record);
   } else if (options.on_record && is_borrowed) {
     options.on_record(client::owning_copy(record));
   } else if (options.on_record) {
     options.on_record(record);
-  } else {
+  } else if (!is_position) {
     const std::string key(record.key.has_value() ? record.key->text() : std::string_view());
     // A slice would keep its whole Fetch response in memory.
     if (record.value.has_value())
@@ -233,7 +237,10 @@ void apply(const protocol::Record& record, bool is_borrowed, const RecoveryOptio
   for (const protocol::RecordHeader& header : record.headers) {
     if (header.key == format_header_name && header.value.has_value())
       recovery.format = parse_number<std::int64_t>(header.value->text()).value_or(0);
-    if (header.key != source_header_name) continue;
+    if (header.key == position_header_name && header.value.has_value())
+      recovery.position_copy = header.value->text();
+    if (header.key != source_header_name || !is_counted) continue;
+    recovery.position_copy.clear();  // if this record has one, it comes in a later header
     progress->source.offset = record.offset;
     progress->source.text = header.value.has_value() ? header.value->text() : std::string_view();
   }

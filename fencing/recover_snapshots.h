@@ -83,6 +83,8 @@ struct Recovery {
   std::int64_t records_read = 0;
   std::optional<SnapshotSource> newest_source = {};  // of the last record that has one
   std::int64_t format = 0;  // of the last record with the header fencepost.format
+  // The text of the newest PositionCopy; empty if an earlier release has written since.
+  std::string position_copy = {};
   bool had_to_wait() const { return target > last_stable_offset; }
 };
 

@@ -13,8 +13,9 @@ enum class OffsetReset {
 enum class AddedPartitions { warn, refuse };
 
 struct SafetyPolicy {
-  // There are snapshots but no committed offset, as after offsets.retention.minutes. Replaying
-  // input can bring back a removed key whose tombstone has been compacted away.
+  // There are snapshots but no committed offset, as after offsets.retention.minutes. With
+  // `earliest`, a Processor resumes exactly, from the copy of the offset in its snapshots. Without
+  // a copy, replaying input can bring back a removed key whose tombstone has been compacted away.
   OffsetReset on_missing_offset = OffsetReset::refuse;
   // Records are gone: the offset is out of range, the input was truncated, either topic was
   // deleted and recreated, or the snapshots do not match the checksum committed with the offset.

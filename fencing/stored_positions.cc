@@ -1,5 +1,6 @@
 #include "fencing/stored_positions.h"
 
+#include <xxhash.h>
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -88,18 +89,28 @@ std::string to_string(const StateDigest& digest) {
          checksum_text(digest.checksum);
 }
 
+StateDigest with_position_record(const StateDigest& digest) {
+  const std::uint64_t key_hash = XXH3_64bits(position_key.data(), position_key.size());
+  return {digest.keys + 1, digest.checksum + XXH3_64bits_withSeed("", 0, key_hash)};
+}
+
 std::string to_offset_metadata(const TopicIds& ids, const CommittedState& state) {
-  const std::string text = to_offset_metadata(ids) + ":" + std::to_string(state.digest.keys) + ":" +
-                           checksum_text(state.digest.checksum) + ":" +
+  const StateDigest digest =
+      state.has_position_record ? with_position_record(state.digest) : state.digest;
+  const std::string text = to_offset_metadata(ids) + ":" + std::to_string(digest.keys) + ":" +
+                           checksum_text(digest.checksum) + ":" +
                            std::to_string(state.flush_number) + ":" +
                            std::to_string(state.input_partitions);
   const DeploymentStamp& stamp = state.deployment;
-  if (state.adoption == 0 && stamp.number == 0 && state.awaited_ms == 0)
+  std::string flags;
+  for (const bool it : {state.is_unused, state.has_position_record, stamp.is_recorded})
+    if (it || !flags.empty()) flags.insert(0, it ? ":1" : ":0");
+  if (state.adoption == 0 && stamp.number == 0 && state.awaited_ms == 0 && flags.empty())
     return state.time == PartitionTime() ? text : text + ":" + state.time.text();
   return text + ":" + state.time.text() + ":" + std::to_string(newest_format) + ":" +
          std::to_string(state.adoption) + ":" + std::to_string(stamp.number) + ":" +
          std::to_string(stamp.oldest) + ":" + stamp.shape + ":" + std::to_string(state.awaited_ms) +
-         (stamp.is_recorded ? ":1" : "");
+         flags;
 }
 
 std::int64_t parse_format(std::string_view metadata) {
@@ -117,16 +128,37 @@ std::optional<CommittedState> parse_committed_state(std::string_view metadata) {
   const auto partitions = parse_number<std::int32_t>(fields[6]);
   if (!keys || !checksum || !flush_number || *flush_number == INT64_MAX || !partitions)
     return std::nullopt;
-  fields.resize(15);
+  fields.resize(17);
+  StateDigest digest{*keys, *checksum};
+  // An earlier release counts the position record too, but does not set the flag.
+  const StateDigest record = with_position_record({});
+  const bool has_record = (fields[15] == "1" && digest.keys > 0) || digest == record;
+  if (has_record) digest = {digest.keys - record.keys, digest.checksum - record.checksum};
   return CommittedState{
-      {*keys, *checksum},
+      digest,
       *flush_number,
       *partitions,
       PartitionTime::parse(fields[7]),
       parse_number<std::uint32_t>(fields[9]).value_or(0),
       {parse_number<std::int32_t>(fields[10]).value_or(0),
        parse_number<std::int32_t>(fields[11]).value_or(0), fields[12], fields[14] == "1"},
-      parse_number<std::int64_t>(fields[13]).value_or(0)};
+      parse_number<std::int64_t>(fields[13]).value_or(0),
+      has_record,
+      fields[16] == "1"};
+}
+
+std::string PositionCopy::text() const {
+  return std::to_string(offset) + ":" + std::to_string(leader_epoch) + ":" + metadata;
+}
+
+std::optional<PositionCopy> PositionCopy::parse(std::string_view text) {
+  const std::vector<std::string> fields = split_at(text, ':');
+  if (fields.size() < 3) return std::nullopt;
+  const auto next = parse_number<std::int64_t>(fields[0]);
+  const auto epoch = parse_number<std::int32_t>(fields[1]);
+  text.remove_prefix(fields[0].size() + fields[1].size() + 2);
+  if (!next || *next < 0 || !epoch || !parse_committed_state(text)) return std::nullopt;
+  return PositionCopy{*next, *epoch, std::string(text)};
 }
 
 }  // namespace fencepost::fencing

@@ -19,6 +19,14 @@ namespace fencepost::fencing {
 // tombstone that carries the input position of a flush whose last output changed no key.
 inline constexpr std::string_view takeover_probe_key = "__fencepost_takeover";
 
+// The key of the position record, which carries the PositionCopy of a flush without any other
+// record that compaction keeps. Its value is empty, and it is no part of the state.
+inline constexpr std::string_view position_key = "__fencepost_position";
+
+inline bool is_position_record(const protocol::Record& record) {
+  return record.key && record.key->text() == position_key;
+}
+
 // Its value is "OFFSET:LEADER_EPOCH:TOPIC_ID".
 inline constexpr std::string_view source_header_name = "fencepost.input";
 
@@ -28,6 +36,8 @@ inline constexpr std::string_view timer_header_name = "fencepost.timer";
 inline constexpr std::string_view flush_header_name = "fencepost.flush";
 // In event time, on the same records: the partition's time, for an owner that finds no offset.
 inline constexpr std::string_view time_header_name = "fencepost.time";
+// On the same records: the PositionCopy.
+inline constexpr std::string_view position_header_name = "fencepost.position";
 
 // The format that a reader must understand, if it is above 6. Nothing writes this header yet.
 inline constexpr std::string_view format_header_name = "fencepost.format";
@@ -74,6 +84,8 @@ struct StateDigest {
 
 // "3 keys with checksum 00c0ffee00c0ffee"
 std::string to_string(const StateDigest& digest);
+// The digest as earlier releases compute it, for which the position record is one more key.
+StateDigest with_position_record(const StateDigest& digest);
 
 // The deployment of a Topology that has committed an offset.
 struct DeploymentStamp {
@@ -96,18 +108,32 @@ struct CommittedState {
   DeploymentStamp deployment = {};
   // In a later stage, the earliest upstream time that has an effect; 0: any; INT64_MAX: none.
   std::int64_t awaited_ms = 0;
+  bool has_position_record = false;  // the stored digest includes it, and `digest` does not
+  bool is_unused = false;            // in a Topology: the partition has never folded a record
   bool operator==(const CommittedState&) const = default;
 };
 
 // "fencepost:INPUT_ID:SNAPSHOTS_ID:KEYS:CHECKSUM:FLUSH:INPUT_PARTITIONS", and ":TIME" if it has
 // one. If any further field is set, ":TIME:FORMAT:ADOPTION:NUMBER:OLDEST:SHAPE:AWAITED" follows,
-// and then ":1" for a recorded deployment.
+// and then ":RECORDED:POSITION_RECORD:UNUSED", up to the last of these flags that is 1.
 std::string to_offset_metadata(const TopicIds& ids, const CommittedState& state);
 // Nothing for the metadata of an earlier release or of another program.
 std::optional<CommittedState> parse_committed_state(std::string_view metadata);
 
 // The FORMAT of any offset's metadata, whatever its other fields mean; 0 without one.
 std::int64_t parse_format(std::string_view metadata);
+
+// The group's offset as the snapshots keep it, for an owner that finds it expired.
+struct PositionCopy {
+  std::int64_t offset = -1;
+  std::int32_t leader_epoch = -1;
+  std::string metadata = {};
+
+  // "OFFSET:LEADER_EPOCH:METADATA"
+  [[nodiscard]] std::string text() const;
+  // Nothing for any other text, or if the metadata has no checksum.
+  static std::optional<PositionCopy> parse(std::string_view text);
+};
 
 using client::is_recreated;
 

@@ -71,10 +71,50 @@ bool is_later(const InputPosition& one, const InputPosition& other) {
   return epochs_decide ? one.leader_epoch > other.leader_epoch : one.offset > other.offset;
 }
 
+// Only a caller that verifies the state can tell whether the copy belongs to it.
+std::optional<PositionCopy> usable_copy(const PartitionOwnerOptions& options,
+                                        const TakenOver& taken) {
+  std::optional<PositionCopy> copy = PositionCopy::parse(taken.recovery.position_copy);
+  if (!copy || !options.verifies_state ||
+      is_recreated(parse_offset_metadata(copy->metadata).input, taken.topic_ids.input))
+    return std::nullopt;
+  return copy;
+}
+
+// A position below the start of the log is returned as it is, so that the first Fetch reports the
+// deleted records to the policy on_data_loss.
+Task<InputPosition> resume_without_offset(client::ClusterClient& cluster,
+                                          const PartitionOwnerOptions& options, TakenOver& taken) {
+  const std::optional<PositionCopy> copy = usable_copy(options, taken);
+  const bool has_snapshots = taken.recovery.records_read > 0;
+  UnsafeCondition condition;
+  condition.cause = EventCause::missing_offset;
+  condition.folded = folded_position(taken);
+  condition.text = "group " + options.group_id + " has no committed offset for " +
+                   to_string(options.input) + " (expired or deleted), but " +
+                   to_string(options.snapshots);
+  if (copy) {
+    condition.folded = InputPosition(copy->offset, copy->leader_epoch);
+    condition.text += " has a copy of offset " + std::to_string(copy->offset) + ", from which " +
+                      (has_snapshots ? "the policy earliest" : "it") + " resumes";
+  } else {
+    condition.text += " has snapshots, so a replay can bring removed keys back";
+  }
+  if (has_snapshots && (options.safety.on_missing_offset != OffsetReset::earliest ||
+                        !options.verifies_state || !taken.recovery.newest_source))
+    co_return co_await reset_position(cluster, options, std::move(condition));
+  if (copy) taken.offset_metadata = copy->metadata;
+  ProcessorEvent event{condition.cause, condition.text,
+                       has_snapshots ? EventAction::resumed : EventAction::reported,
+                       options.input.partition, condition.folded.offset};
+  event.topic = options.input.topic;
+  warn_of_risk(options, event);
+  co_return condition.folded;
+}
+
 Task<InputPosition> resume_position(client::ClusterClient& cluster,
                                     const PartitionOwnerOptions& options,
-                                    const client::FetchedOffset& committed,
-                                    const TakenOver& taken) {
+                                    const client::FetchedOffset& committed, TakenOver& taken) {
   UnsafeCondition condition;
   condition.folded = folded_position(taken);
   // The leader epochs of a copy are unrelated to those of the original.
@@ -103,7 +143,7 @@ Task<InputPosition> resume_position(client::ClusterClient& cluster,
                                                           ", behind its snapshots; resuming at " +
                                                           std::to_string(condition.folded.offset)});
     co_return condition.folded;
-  } else if (taken.recovery.records_read == 0) {
+  } else if (taken.recovery.records_read == 0 && !usable_copy(options, taken)) {
     co_return co_await input_boundary(cluster, options, options.starts_at_end);
   } else {
     // Another owner may have made the first commit while the snapshots were being read, or
@@ -118,10 +158,7 @@ Task<InputPosition> resume_position(client::ClusterClient& cluster,
     if (is_deleted || is_recreated(taken.topic_ids.input, cluster.topic_id(options.input.topic)))
       co_return Error{ErrorKind::stalled,
                       "topic " + options.input.topic + " was deleted during the takeover"};
-    condition.cause = EventCause::missing_offset;
-    condition.text = to_string(options.snapshots) + " has snapshots, but group " +
-                     options.group_id + " has no committed offset for " + to_string(options.input) +
-                     " (expired or deleted), so a replay can bring removed keys back";
+    co_return co_await resume_without_offset(cluster, options, taken);
   }
   co_return co_await reset_position(cluster, options, std::move(condition));
 }
@@ -237,14 +274,17 @@ Task<TakenOver> read_partition_state(client::ClusterClient& cluster,
     last_input = taken.recovery.newest_source->topic_id;
   if (last_input.is_zero()) last_input = options.last_input_id;
   taken.is_input_recreated = is_recreated(last_input, taken.topic_ids.input);
+  if (committed->offset >= 0) taken.offset_metadata = committed->metadata;
   Result<InputPosition> position = co_await resume_position(cluster, options, *committed, taken);
   if (!position) co_return position.error();
   taken.position = *position;
   taken.committed_offset = committed->offset;
-  taken.offset_metadata = committed->metadata;
+  const bool uses_copy = committed->offset < 0 && !taken.offset_metadata.empty();
   taken.is_offset_behind =
+      !uses_copy &&
       is_later(folded_position(taken), InputPosition(committed->offset, committed->leader_epoch));
-  const bool is_first_start = committed->offset < 0 && taken.recovery.records_read == 0;
+  const bool is_first_start =
+      committed->offset < 0 && taken.recovery.records_read == 0 && !uses_copy;
   taken.needs_commit =
       is_first_start ? options.starts_at_end
                      : position->offset != committed->offset || committed_ids != taken.topic_ids;

@@ -41,7 +41,7 @@ struct Topology {
   // The rest applies when a topic is created. More `partitions` also grow the topics of stages that
   // have neither state nor waiting records, if all instances were stopped.
   std::int32_t partitions = 0;           // between stages; 0: as many as the widest input has
-  std::int16_t replication_factor = -1;  // -1: the brokers' default
+  std::int16_t replication_factor = -1;  // -1: the brokers'; for the record, the snapshots'
   std::map<std::string, std::string> topic_config = {};  // such as retention.ms
 };
 
@@ -54,7 +54,8 @@ struct TopologyTopic {
 // The arguments of each stage's Processor, in the order of the list. Errors: invalid_argument or
 // io, which name the stage.
 Result<std::vector<Stage>> stages_of(const Topology& topology);
-// The snapshot topics and those between stages. Errors: as stages_of().
+// The snapshot topics, those between stages, and last NAME--deployment, of which only partition 0
+// is used. Errors: as stages_of().
 Result<std::vector<TopologyTopic>> topics_of(const Topology& topology);
 
 // Runs the stages of a topology in this process, each on a thread of its own.

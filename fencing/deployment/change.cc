@@ -63,6 +63,11 @@ class ChangeJudge {
       if (const FoundStage* const other = survey_.rerouted_from(it))
         require_drained(it, named(it) + " gets other paths to '" + other->shape.name + "'",
                         " by that stage, or pass them through it twice");
+      else if (it.has_unread_of_dropped)
+        require_drained(
+            it,
+            named(it) + " no longer follows '" + join(survey_.dropped_sources(it), "', '") + "'",
+            " until their turn has passed");
       if (is_new(it))
         verdict_.warnings.push_back(
             named(it) + " was not in the previous deployment, and " +
@@ -73,7 +78,11 @@ class ChangeJudge {
     for (const StageShape& it : survey_.spared)
       verdict_.warnings.push_back(
           "stage '" + it.name +
-          "' is left to the instances that have it; to remove it, stop all instances once");
+          "' is not in this topology, and stays in the record while it runs elsewhere or has state "
+          "or unprocessed records; to give those up, start once with deployment.accept=" +
+          it.name);
+    for (const std::string& it : survey_.retired)
+      verdict_.warnings.push_back("the recorded stage '" + it + "' no longer runs, and is retired");
     return std::move(verdict_);
   }
 
@@ -88,6 +97,15 @@ class ChangeJudge {
 
   [[nodiscard]] bool is_new(const FoundStage& stage) const {
     return !survey_.earlier.empty() && survey_.earlier.front().find(stage.shape.name) == nullptr;
+  }
+
+  // Whether the last change has added that stage, and all remaining stages keep their edges.
+  [[nodiscard]] bool rolls_back(const FoundStage& stage) const {
+    if (!survey_.replaced || survey_.replaced->find(stage.shape.name) != nullptr) return false;
+    return std::ranges::all_of(survey_.stages, [this](const FoundStage& it) {
+      const StageShape* const before = survey_.stored(it);
+      return before != nullptr && std::ranges::is_permutation(before->after, it.shape.after);
+    });
   }
 
   // An entry of deployment.accept that covers only the change from the deployment in force.
@@ -149,7 +167,15 @@ class ChangeJudge {
       return object(Harm::unknown, "it is unknown what " + named(stage) + " leaves behind",
                     "grant Describe on group " + stage.group + " and topic " + stage.shape.input,
                     name);
-    if (!stage.shape.is_later() && !stage.has_run()) return;
+    const FoundStage* const successor = survey_.successor_of(stage);
+    // What waits for a stage that has never worked counts only if it is on its way to another.
+    if (!stage.may_have_read() && successor == nullptr &&
+        (!stage.shape.is_later() || rolls_back(stage))) {
+      if (stage.unread > 0)
+        verdict_.warnings.push_back(named(stage) + " is gone before its first record, and leaves " +
+                                    unread_of(stage) + " in " + stage.shape.input);
+      return;
+    }
     // It returns to its earlier input before it has committed anything of the other.
     if (kept != nullptr && kept->progress && kept->progress->has_offsets() &&
         !stage.progress->has_offsets())
@@ -162,14 +188,12 @@ class ChangeJudge {
                     "to keep its state, set its group's offsets for the new topic, and state.adopt "
                     "to a new label; to drop the state, give it a new name and accept that loss",
                     once(name));
-    for (const FoundStage& it : survey_.stages)
-      if (it.shape.input == stage.shape.input && is_new(it) && stage.may_have_read())
-        return object(Harm::repeated_records,
-                      named(it) + " replaces '" + name +
-                          "' without its offsets, and would repeat or skip "
-                          "records of " +
-                          it.shape.input,
-                      "keep the name '" + name + "'", name);
+    if (successor != nullptr)
+      return object(Harm::repeated_records,
+                    named(*successor) + " replaces '" + name +
+                        "' without its offsets, and would repeat or skip records of " +
+                        stage.shape.input,
+                    "keep the name '" + name + "'", name);
     const std::string change = named(stage) + (kept != nullptr ? " has another input" : " is gone");
     if (stage.keys() != 0)
       object(Harm::stranded_state,
@@ -194,6 +218,7 @@ class ChangeJudge {
   }
 
   // If no stage has any progress left, the application was reset, and computes everything again.
+  // So does a stage that returns after it was dropped and cleaned up.
   void judge_topics(const FoundStage& stage) {
     const StageShape* const stored = survey_.stored(stage);
     if (stored == nullptr || stored->partitions == 0) return;
@@ -206,7 +231,7 @@ class ChangeJudge {
     if (lost.empty()) return;
     const std::string stake = named(stage) + " has lost what was in " + join(lost, " and ") +
                               ", which somebody has deleted";
-    if (accepts_other_topics(stage, stage) ||
+    if (accepts_other_topics(stage, stage) || (survey_.is_absent(stage) && !stage.has_run()) ||
         std::ranges::none_of(survey_.stages, &FoundStage::may_have_read))
       return verdict_.warnings.push_back(stake);
     object(Harm::lost_topic, stake,
@@ -310,6 +335,22 @@ const FoundStage* Survey::rerouted_from(const FoundStage& stage) const {
     if (const std::string& to = it.shape.name; stored(it) != nullptr &&
                                                through.first.at(to) != through.second.at(to) &&
                                                around.first.at(to) != around.second.at(to))
+      return &it;
+  return nullptr;
+}
+
+std::vector<std::string> Survey::dropped_sources(const FoundStage& stage) const {
+  if (stored(stage) == nullptr) return {};
+  std::vector<std::string> dropped = stored(stage)->after;
+  for (const std::string& it : stage.shape.after)
+    if (std::erase(dropped, it) == 0) return {};
+  return dropped;
+}
+
+const FoundStage* Survey::successor_of(const FoundStage& stage) const {
+  for (const FoundStage& it : stages)
+    if (it.shape.input == stage.shape.input && earlier[0].find(it.shape.name) == nullptr &&
+        (stage.may_have_read() || (it.starts_at_end && stage.has_run())))
       return &it;
   return nullptr;
 }

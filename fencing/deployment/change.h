@@ -33,6 +33,8 @@ struct FoundStage {
   // By its safety policy.
   bool accepts_added_partitions = false;
   bool accepts_data_loss = false;
+  bool starts_at_end = false;          // by auto.offset.reset
+  bool has_unread_of_dropped = false;  // an unread record may come from dropped_sources()
 
   [[nodiscard]] std::optional<std::int64_t> keys() const {
     if (is_stateless) return 0;
@@ -54,9 +56,12 @@ struct Survey {
   // The shape in force, and then those of instances that do not obey the record.
   std::vector<Shape> earlier = {};
   DeploymentStamp newest = {};
-  std::int32_t partitions = 0;          // Topology::partitions
-  std::set<std::string> accepted = {};  // deployment.accept
-  std::vector<StageShape> spared = {};  // unconnected stages that other instances may be running
+  std::int32_t partitions = 0;                   // Topology::partitions
+  std::set<std::string> accepted = {};           // deployment.accept
+  std::vector<StageShape> spared = {};           // unconnected stages that stay in the record
+  std::set<std::string> absent_groups = {};      // as the DeploymentLog has them
+  std::optional<Shape> replaced = std::nullopt;  // the shape before the last change of the edges
+  std::vector<std::string> retired = {};         // unconnected stages that leave the record
 
   // Of `stages` and `spared`, as the next record would have them.
   [[nodiscard]] Shape shape() const;
@@ -71,10 +76,19 @@ struct Survey {
   [[nodiscard]] bool should_grow(const FoundStage& stage) const;
   // A stage that its waiting records would miss or reach twice; nullptr if there is none.
   [[nodiscard]] const FoundStage* rerouted_from(const FoundStage& stage) const;
+  // The upstream stages whose watermarks it would no longer wait for. None if it gains another,
+  // because it then reads all earlier records before its time moves.
+  [[nodiscard]] std::vector<std::string> dropped_sources(const FoundStage& stage) const;
+  // A new stage that would repeat or skip input of that gone one; nullptr if there is none.
+  [[nodiscard]] const FoundStage* successor_of(const FoundStage& stage) const;
   // Whether instances of that shape and of this one would give wrong results side by side.
   [[nodiscard]] bool excludes(const Shape& other) const;
   [[nodiscard]] bool needs_stop() const;
   [[nodiscard]] bool is_any_running() const;
+  // Whether the topology has run on without that stage, and nobody has run the stage since.
+  [[nodiscard]] bool is_absent(const FoundStage& stage) const {
+    return absent_groups.contains(stage.group) && stage.has_members != true;
+  }
 };
 
 // Completes `newest` and `earlier` with the stamps that these stages have committed.

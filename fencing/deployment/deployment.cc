@@ -36,6 +36,7 @@ class DeploymentStart {
   DeploymentStart(client::ClusterClient& cluster, const Topology& topology,
                   const DeploymentHooks& hooks, Deployment& deployment)
       : cluster_(cluster), topology_(topology), hooks_(hooks), deployment_(deployment) {
+    hooks.board->set_phase(ProcessorPhase::starting, stalls_at_);
     reading_.stall_timeout = hooks.stop_timeout;
     reading_.should_stop = hooks.should_stop;
     reading_.on_warning = [this](const std::string& text) { warn("transaction", text); };
@@ -64,9 +65,11 @@ class DeploymentStart {
   // These return false if the survey has to be repeated.
   Task<bool> attempt(Survey declared) {
     if (has_log_) {
-      const Result<void> read = co_await log_.read();
+      const Result<void> read = co_await await_log(log_.read());
       if (!read) co_return after_log_error(read.error());
       declared.newest = log_.record();
+      declared.replaced = Shape::parse(log_.replaced().shape);
+      declared.absent_groups = log_.absent_groups();
     }
     const Result<Survey> survey = co_await survey_cluster(cluster_, std::move(declared), reading_);
     if (!survey) co_return survey.error();
@@ -92,6 +95,7 @@ class DeploymentStart {
       if (log_.record().number != judged) co_return false;
     }
     hooks_.on_objections(objections);
+    stalls_at_ = clock_.now();
     hooks_.board->set_phase(ProcessorPhase::stalled);
     held_since_ = std::min(held_since_, clock_.now());
     Instant end = held_since_;
@@ -118,10 +122,12 @@ class DeploymentStart {
       if (done) done = co_await grow(verdict, it.snapshots);
     DeploymentStamp& stamp = deployment_.stamp = next_stamp(survey, verdict, has_log_);
     if (done && has_log_) {
-      if (cluster_.partition_count(log_.topic()) == 0)
-        done = co_await create_log_topic(cluster_, topology_, log_.topic(), hooks_.should_stop);
+      const Result<std::string> risk =
+          co_await ensure_log_topic(cluster_, topology_, hooks_.should_stop);
+      if (!risk) co_return after_log_error(risk.error());
+      if (!risk->empty() && warned_.insert(*risk).second) hooks_.log(LogLevel::warning, *risk);
       Task<void> writing = stamp == log_.record() ? log_.check_in() : log_.propose(stamp);
-      if (done) done = co_await std::move(writing);
+      done = co_await await_log(std::move(writing));
       if (!done) co_return after_log_error(done.error());
       if (stamp != log_.record()) co_return false;
     }
@@ -133,7 +139,10 @@ class DeploymentStart {
       deployment_.first_partitions[verdict.shape.group_of(it.name)] = it.first_partitions;
     }
     if (has_log_) deployment_.log_topic = log_.topic();
-    stamp.shape = verdict.shape.text();
+    // A lost record takes the notes about its spared stages with it, so the copy omits those.
+    Shape copy = verdict.shape;
+    if (has_log_) copy.stages.resize(survey.stages.size());
+    stamp.shape = copy.text();
     if (stamp.shape.size() > shape_bytes_max) stamp.shape.clear();
     if (stamp.shape.empty() && !has_log_)
       warn("shape", "the shape is too long for an offset, so its changes are not checked");
@@ -148,6 +157,24 @@ class DeploymentStart {
       hooks_.log(LogLevel::info,
                  "topic " + topic + " has grown to " + std::to_string(count) + " partitions");
     co_return grown;
+  }
+
+  // Brokers that have never responded may still be starting, which is not the log's fault.
+  Task<void> await_log(Task<void> call) {
+    if (cluster_.brokers().empty()) {
+      std::vector<std::string> topics(1, log_.topic());
+      const auto metadata = co_await cluster_.refresh_metadata(std::move(topics));
+      if (!metadata) co_return metadata.error();
+    }
+    const Instant deadline = std::min(stalls_at_, clock_.now() + deployment_log_stall_time);
+    hooks_.board->set_phase(ProcessorPhase::starting, deadline);
+    Result<void> done = co_await std::move(call);
+    if (!done && is_retriable(done.error())) {
+      stalls_at_ = deadline;
+      hooks_.board->set_error(done.error().text);
+    }
+    hooks_.board->set_phase(ProcessorPhase::starting, stalls_at_);
+    co_return done;
   }
 
   // The ACLs of a deployment from an earlier release may not cover the record's topic.
@@ -172,8 +199,9 @@ class DeploymentStart {
   const DeploymentHooks& hooks_;
   Deployment& deployment_;
   client::Clock& clock_ = cluster_.clock();
-  DeploymentLog log_{cluster_, topology_.name + "--deployment", hooks_.should_stop};
+  DeploymentLog log_{cluster_, deployment_topic_of(topology_.name), hooks_.should_stop};
   bool has_log_ = true;
+  Instant stalls_at_ = clock_.now() + StatusBoard::stall_time;
   Instant held_since_ = Instant::max();
   client::WarningLimiter warnings_;
   std::set<std::string> warned_;
@@ -193,7 +221,6 @@ Task<void> begin_deployment(client::ClusterClient& cluster, const Topology& topo
                             const DeploymentHooks& hooks, Deployment& deployment) {
   const Result<Survey> declared = declared_survey(topology);
   if (!declared) co_return declared.error();
-  hooks.board->set_phase(ProcessorPhase::starting, cluster.clock().now() + StatusBoard::stall_time);
   DeploymentStart start(cluster, topology, hooks, deployment);
   co_return co_await start.run(*declared);
 }

@@ -6,6 +6,7 @@
 #include "client/admin/group_description.h"
 #include "client/consumer/reader.h"
 #include "client/routing/explained.h"
+#include "fencing/deployment/unconnected_stages.h"
 #include "fencing/runtime/settings.h"
 
 namespace fencepost::fencing {
@@ -32,14 +33,24 @@ FoundStage derived_stage(const Shape& shape, const StageShape& stage) {
   return {stage, group, group + std::string(snapshot_topic_suffix)};
 }
 
-// Whether the stage has committed any snapshot record, or the state of any key of the application.
+bool may_show_work(const protocol::Record& snapshot) {
+  for (const protocol::RecordHeader& it : snapshot.headers)
+    if (it.key == position_header_name && it.value)
+      if (const std::optional<PositionCopy> copy = PositionCopy::parse(it.value->text()))
+        return GroupProgress{{{copy->offset, parse_committed_state(copy->metadata)}}}.has_read();
+  return true;
+}
+
+// Whether the stage's snapshots show any work, or the state of any key of the application.
 Task<bool> has_snapshots(ClusterClient& cluster, const FoundStage& stage, bool needs_state) {
   bool is_found = false;
   RecoveryOptions reading;
   if (!needs_state) reading.bound = RecoveryBound::last_stable_offset;
   reading.stall_timeout = cluster.options().connection.request_timeout;
   reading.on_record_view = [&](const protocol::Record& it) {
-    is_found |= !needs_state || (it.value && PackedRecord::view(it.key) != watermark_key);
+    is_found |= needs_state ? it.value && PackedRecord::view(it.key) != watermark_key &&
+                                  !is_position_record(it)
+                            : may_show_work(it);
   };
   reading.should_stop = [&is_found] { return is_found; };
   for (TopicPartition it{stage.snapshots, 0}; !is_found && it.partition < stage.snapshot_partitions;
@@ -109,8 +120,10 @@ Task<Recovery> read_from(ClusterClient& cluster, TopicPartition partition, std::
 Task<std::int64_t> count_unread(ClusterClient& cluster, FoundStage& stage,
                                 const GroupProgress& progress, RecoveryOptions reading) {
   std::int64_t count = 0;
-  reading.on_record_view = [&count](const protocol::Record& it) {
-    if (!is_watermark(it)) ++count;
+  reading.on_record_view = [&count, visit = reading.on_record_view](const protocol::Record& it) {
+    if (is_watermark(it)) return;
+    ++count;
+    visit(it);
   };
   const std::function<bool()> should_stop = reading.should_stop;
   reading.should_stop = [&] { return count >= unread_records_max || should_stop(); };
@@ -238,20 +251,72 @@ std::vector<FoundStage> gone_stages(const Survey& survey) {
   return gone;
 }
 
-// A canary has added unconnected stages, and this instance has all the others.
-void spare_unconnected_stages(Survey& survey) {
-  if (survey.gone.empty() || !survey.is_any_running()) return;
-  const Shape own = survey.shape();
-  if (own.loses_parts_in(survey.earlier[0]) || own.gains_edges_in(survey.earlier[0])) return;
-  for (const StageShape& it : survey.earlier[0].stages)
-    if (own.find(it.name) == nullptr) survey.spared.push_back(it);
-  std::erase_if(survey.gone,
-                [&survey](const FoundStage& it) { return survey.stored(it) != nullptr; });
-}
-
 bool may_repartition(const Survey& survey, const FoundStage& stage) {
   return (!stage.keys() || (stage.shape.is_later() && stage.keys() == 0)) &&
          (survey.has_grown(stage) || survey.should_grow(stage));
+}
+
+// For a stage whose group this principal may not describe. Every takeover begins with a write to
+// the snapshots, so a stage whose snapshot topic has never had a record has never run.
+Task<void> rule_out_takeovers(ClusterClient& cluster, FoundStage& stage,
+                              const RecoveryOptions& reading) {
+  if (stage.progress || stage.snapshot_partitions == 0) co_return Result<void>();
+  for (TopicPartition it{stage.snapshots, 0}; it.partition < stage.snapshot_partitions;
+       ++it.partition) {
+    const Result<std::int64_t> end = co_await client::list_offset_within(
+        cluster, it, client::latest_timestamp, client::IsolationLevel::read_uncommitted,
+        reading.stall_timeout, reading.should_stop);
+    if (!end && is_retriable(end.error())) co_return end.error();
+    if (!end || *end > 0) co_return Result<void>();
+  }
+  stage.progress.emplace().partitions.resize(static_cast<std::size_t>(stage.shape.partitions));
+  stage.has_members = stage.has_members.value_or(false);
+  co_return Result<void>();
+}
+
+// Takes the offsets that have expired from their copies, which needs a read of all snapshots.
+Task<void> read_copied_offsets(ClusterClient& cluster, const FoundStage& stage,
+                               GroupProgress& progress, RecoveryOptions reading) {
+  reading.on_record_view = [](const protocol::Record&) {};
+  TopicPartition snapshots{stage.snapshots, -1};
+  for (GroupProgress::Partition& it : progress.partitions) {
+    if (++snapshots.partition >= stage.snapshot_partitions || it.offset >= 0) continue;
+    const Result<Recovery> read = co_await recover_snapshots(cluster, snapshots, reading);
+    if (!read && is_retriable(read.error())) co_return read.error();
+    const std::optional<PositionCopy> copy = PositionCopy::parse(read ? read->position_copy : "");
+    if (copy && !is_recreated(parse_offset_metadata(copy->metadata).input, stage.shape.ids.input))
+      it.offset = copy->offset;
+  }
+  co_return Result<void>();
+}
+
+// Its unread records, and whether it has state if its offsets do not tell.
+Task<void> read_stakes(ClusterClient& cluster, const Survey& survey, FoundStage& stage,
+                       RecoveryOptions reading) {
+  if (!stage.progress || stage.unread) co_return Result<void>();
+  GroupProgress progress = *stage.progress;
+  Result<void> read;
+  if (stage.has_lost_offsets)
+    read = co_await read_copied_offsets(cluster, stage, progress, reading);
+  if (!read) co_return read;
+  std::set<std::uint32_t> dropped;
+  for (const std::string& it : survey.dropped_sources(stage))
+    dropped.insert(short_id(survey.earlier[0].group_of(it)));
+  reading.on_record_view = [&](const protocol::Record& it) {
+    const std::optional<RecordOrigin> origin = RecordOrigin::of(it);
+    stage.has_unread_of_dropped |= origin && dropped.contains(origin->group);
+  };
+  const Result<std::int64_t> count = co_await count_unread(cluster, stage, progress, reading);
+  if (Result<void> stored = store_if_known(count, stage.unread); !stored) co_return stored;
+  stage.has_unread_of_dropped |= !dropped.empty() && stage.unread >= unread_records_max;
+  // The offsets of an earlier release count each position record as a key.
+  const std::optional<std::int64_t> keys = stage.keys();
+  if (keys == 0 || keys > stage.snapshot_partitions || stage.snapshot_partitions == 0)
+    co_return Result<void>();
+  const Result<bool> has_state = co_await has_snapshots(cluster, stage, true);
+  if (!has_state && is_retriable(has_state.error())) co_return has_state.error();
+  stage.is_stateless = has_state && !*has_state;
+  co_return Result<void>();
 }
 
 // The members come first. Once they are gone and their transactions have ended, the offsets and the
@@ -263,23 +328,21 @@ Task<void> read_details(ClusterClient& cluster, Survey& survey, const RecoveryOp
       if (Result<void> stored = store_if_known(found, it.has_members); !stored) co_return stored;
     }
   const ProgressReading wanted{.is_stable = !survey.is_any_running()};
-  spare_unconnected_stages(survey);
   Result<void> read = co_await read_progress(cluster, survey.gone, false, wanted);
   if (read) read = co_await read_progress(cluster, survey.stages, true, wanted);
+  for (FoundStage& it : survey.gone) {
+    if (read) read = co_await rule_out_takeovers(cluster, it, reading);
+    if (read && survey.is_absent(it) && (!it.keys() || (it.shape.is_later() && it.keys() == 0)))
+      read = co_await read_stakes(cluster, survey, it, reading);
+  }
   if (!read) co_return read;
+  set_unconnected_stages_aside(survey);
   for (auto* stages : {&survey.gone, &survey.stages})
-    for (FoundStage& it : *stages) {
-      const bool is_needed = stages == &survey.gone || may_repartition(survey, it) ||
-                             survey.rerouted_from(it) != nullptr;
-      if (!it.progress || !is_needed) continue;
-      const Result<std::int64_t> count = co_await count_unread(cluster, it, *it.progress, reading);
-      if (Result<void> stored = store_if_known(count, it.unread); !stored) co_return stored;
-      if (it.keys() || it.snapshot_partitions == 0) continue;
-      const Result<bool> has_state = co_await has_snapshots(cluster, it, true);
-      if (!has_state && is_retriable(has_state.error())) co_return has_state.error();
-      it.is_stateless = has_state && !*has_state;
-    }
-  co_return Result<void>();
+    for (FoundStage& it : *stages)
+      if (read && (stages == &survey.gone || may_repartition(survey, it) ||
+                   survey.rerouted_from(it) != nullptr || !survey.dropped_sources(it).empty()))
+        read = co_await read_stakes(cluster, survey, it, reading);
+  co_return read;
 }
 
 }  // namespace
@@ -296,6 +359,7 @@ Result<Survey> declared_survey(const Topology& topology) {
                      task.owner.group_id,
                      options.snapshots};
     stage.shape.adoption = task.owner.adoption;
+    stage.starts_at_end = task.owner.starts_at_end;
     // In a first stage, `warn` is only the default.
     stage.accepts_added_partitions =
         stage.shape.is_later() && options.safety.on_added_partitions == AddedPartitions::warn;

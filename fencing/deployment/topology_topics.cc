@@ -26,8 +26,9 @@ client::Task<void> ensure_topics(client::ClusterClient& cluster,
 // A snapshot topic follows its input's count, so it waits for the round after that input exists.
 client::Task<void> create_topics(client::ClusterClient& cluster, const Topology& topology,
                                  const std::function<bool()>& should_stop) {
-  const Result<std::vector<TopologyTopic>> topics = topics_of(topology);
+  Result<std::vector<TopologyTopic>> topics = topics_of(topology);
   if (!topics) co_return topics.error();
+  topics->pop_back();  // a topology can run without the ACLs for its record
   std::vector<std::string> names;
   for (const TopologyTopic& it : *topics)
     if (!it.partitions_of.empty()) names.insert(names.end(), {it.partitions_of, it.name});
@@ -63,12 +64,49 @@ client::Task<void> create_topics(client::ClusterClient& cluster, const Topology&
   co_return Error{ErrorKind::closed, "the topology was stopped at its start"};
 }
 
-client::Task<void> create_log_topic(client::ClusterClient& cluster, const Topology& topology,
-                                    const std::string& name,
-                                    const std::function<bool()>& should_stop) {
-  client::NewTopic topic{name, 1, topology.replication_factor, topology.topic_config};
-  topic.config["cleanup.policy"] = "compact";
-  return ensure_topics(cluster, {topic}, {.should_stop = should_stop});
+client::Task<std::string> ensure_log_topic(client::ClusterClient& cluster, const Topology& topology,
+                                           const std::function<bool()>& should_stop) {
+  const Result<std::vector<TopologyTopic>> topics = topics_of(topology);
+  if (!topics) co_return topics.error();
+  const TopologyTopic& log = topics->back();
+  std::vector<std::string> names(1, log.name);
+  for (const TopologyTopic& it : *topics)
+    if (!it.partitions_of.empty()) names.push_back(it.name);
+  const Result<protocol::MetadataResponse> metadata = co_await cluster.refresh_metadata(names);
+  if (!metadata) co_return metadata.error();
+  std::size_t replicas = 0;
+  std::size_t wanted = 1;
+  for (const auto& topic : metadata->topics) {
+    if (topic.partitions.empty()) continue;
+    std::size_t fewest = SIZE_MAX;  // a partition has more while it is reassigned
+    for (const auto& it : topic.partitions) fewest = std::min(fewest, it.replica_nodes.size());
+    if (topic.name == log.name)
+      replicas = fewest;
+    else
+      wanted = std::max(wanted, fewest);
+  }
+  if (replicas == 0) {
+    replicas = topology.replication_factor > 0
+                   ? static_cast<std::size_t>(topology.replication_factor)
+                   : wanted;
+    std::vector<client::NewTopic> missing;
+    missing.push_back({log.name, 1, static_cast<std::int16_t>(replicas), log.config});
+    const client::TopicCallOptions options{.should_stop = should_stop};
+    Result<void> created = co_await ensure_topics(cluster, missing, options);
+    // Some clusters place replicas only on brokers that are up.
+    if (!created && created.error().kind == ErrorKind::refused &&
+        metadata->brokers.size() < replicas) {
+      replicas = metadata->brokers.size();
+      missing[0] = {log.name, 1, static_cast<std::int16_t>(replicas), log.config};
+      created = co_await ensure_topics(cluster, missing, options);
+    }
+    if (!created) co_return created.error();
+  }
+  if (replicas >= wanted) co_return std::string();
+  co_return "topic " + log.name + " has fewer replicas than the snapshots (" +
+      std::to_string(replicas) + " instead of " + std::to_string(wanted) +
+      "), and no partition is taken over while it is unavailable; add replicas with "
+      "kafka-reassign-partitions.sh";
 }
 
 }  // namespace fencepost::fencing

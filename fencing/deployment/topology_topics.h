@@ -11,9 +11,9 @@ namespace fencepost::fencing {
 // input or ACL, or a wrong topic setting; those of a call.
 client::Task<void> create_topics(client::ClusterClient& cluster, const Topology& topology,
                                  const std::function<bool()>& should_stop);
-// The same for the topic of its DeploymentLog.
-client::Task<void> create_log_topic(client::ClusterClient& cluster, const Topology& topology,
-                                    const std::string& name,
-                                    const std::function<bool()>& should_stop);
+// The same for the topic of its DeploymentLog, which create_topics() leaves out. By default it gets
+// as many replicas as the snapshots have. Returns a warning if it has fewer, or else an empty text.
+client::Task<std::string> ensure_log_topic(client::ClusterClient& cluster, const Topology& topology,
+                                           const std::function<bool()>& should_stop);
 
 }  // namespace fencepost::fencing

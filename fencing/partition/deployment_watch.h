@@ -1,9 +1,11 @@
 // Checks a stage in with its topology's DeploymentLog after every assignment, once for all its
-// partitions. No partition may be taken over until that has succeeded.
+// partitions. No partition may be taken over until that has succeeded. It also notes there
+// which recorded stages nobody runs, so that this instance can start again without them.
 #pragma once
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "client/consumer/fetcher.h"
 #include "fencing/deployment_log.h"
@@ -19,7 +21,7 @@ class DeploymentWatch {
  public:
   // Without a deployment that has a log, every assignment is admitted.
   DeploymentWatch(client::ClusterClient& cluster, client::Fetcher& fetcher,
-                  const Deployment* deployment);
+                  const PartitionTaskOptions& options);
 
   // The member has got partitions, and may have been out of the group before.
   void note_assignment() { ++assignments_; }
@@ -36,11 +38,19 @@ class DeploymentWatch {
 
  private:
   asio::awaitable<void> check_in(DeploymentLog& log, std::int32_t generation);
+  asio::awaitable<void> note_absences(DeploymentLog& log);
+  [[nodiscard]] bool is_replaced_by(const DeploymentStamp& record) const;
 
+  client::ClusterClient& cluster_;
   client::Clock& clock_;
   client::Fetcher& fetcher_;
   std::optional<DeploymentLog> log_;
-  std::int64_t number_ = 0;
+  std::optional<DeploymentLog> absence_log_;  // a second reader, so that no check-in waits for it
+  std::shared_ptr<const Deployment> deployment_;
+  std::string group_;
+  LogCallback log_line_;
+  Instant absences_due_at_ = Instant::min();  // Instant::max() during note_absences()
+  Instant read_due_at_ = Instant::min();      // of absence_log_
   std::int64_t assignments_ = 1;
   std::int64_t admitted_ = 0;
   std::int32_t generation_ = 0;      // of the last successful check-in

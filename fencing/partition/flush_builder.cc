@@ -72,7 +72,7 @@ asio::awaitable<void> FlushBuilder::log_skipped_steps() {
     co_await job_.call("log", nothing);
 }
 
-CommittedState FlushBuilder::add_state(Checkpoint& checkpoint, ByteArena& arena) {
+CommittedState FlushBuilder::add_state(Checkpoint& checkpoint, ByteArena& arena, CopyNeed need) {
   checkpoint.packed_snapshots = steps_.snapshots(arena);
   CommittedState committed{
       .digest = state_.table.digest(),
@@ -82,9 +82,69 @@ CommittedState FlushBuilder::add_state(Checkpoint& checkpoint, ByteArena& arena)
       .adoption = state_.adoption,
       .deployment = state_.deployment,
       .awaited_ms = steps_.awaited_ms(),
+      .has_position_record = state_.has_position_record,
+      .is_unused = state_.is_unused && !steps_.has_call(),
   };
+  if (is_copy_due(checkpoint.position, committed, need))
+    committed.has_position_record |=
+        add_copy(checkpoint.packed_snapshots, arena, copy_of(checkpoint.position, committed));
   checkpoint.offset_metadata = to_offset_metadata(state_.topic_ids, committed);
   return committed;
+}
+
+// It leaves out what a takeover sets anew, and the id of the topic that it is stored in.
+std::string FlushBuilder::copy_of(InputPosition position, CommittedState committed) const {
+  committed.deployment = {};
+  committed.awaited_ms = 0;
+  committed.has_position_record = false;
+  return PositionCopy{position.offset, position.leader_epoch,
+                      to_offset_metadata({state_.topic_ids.input}, committed)}
+      .text();
+}
+
+bool FlushBuilder::is_copy_due(InputPosition position, const CommittedState& committed,
+                               CopyNeed need) const {
+  constexpr std::int64_t watermark_offsets_max = 1'000;
+  if (need == CopyNeed::none) return false;
+  if (committed.flush_number > state_.flush_number || steps_.has_call()) return true;
+  const std::optional<PositionCopy> stored = PositionCopy::parse(state_.position_copy);
+  if (!stored) return true;
+  if (need == CopyNeed::routine && committed.input_partitions == last_.input_partitions)
+    return position.offset - stored->offset >
+           (options_.time.has_upstream() ? watermark_offsets_max : 0);
+  // An offset reset drops the leader epoch.
+  if (position.leader_epoch < 0) position.leader_epoch = stored->leader_epoch;
+  return copy_of(position, committed) != state_.position_copy;
+}
+
+// Compaction keeps the last record with a value until a later flush replaces it.
+bool FlushBuilder::add_copy(std::vector<PackedRecord>& records, ByteArena& arena,
+                            const std::string& copy) const {
+  const protocol::RecordHeader header{std::string(position_header_name),
+                                      SharedBytes::copy_of(copy)};
+  protocol::NewRecord record;
+  for (auto it = records.rbegin(); it != records.rend(); ++it) {
+    it->unpack(record);
+    if (!record.value && it != records.rbegin()) continue;
+    record.headers.push_back(header);
+    *it = PackedRecord(arena, record);
+    if (record.value) return false;
+  }
+  if (records.empty()) {
+    // The source stays where it was, because it limits how far an operator can rewind the offset.
+    const InputPosition& folded = state_.newest_source;
+    record.headers.push_back(
+        source_header(folded.offset - 1, folded.leader_epoch, to_string(state_.topic_ids.input)));
+    if (state_.flush_number > 0)
+      record.headers.push_back({std::string(flush_header_name),
+                                SharedBytes::copy_of(std::to_string(state_.flush_number))});
+    record.headers.push_back(header);
+  } else {
+    records.back().unpack(record);
+    if (records.back().key() == takeover_probe_key) records.pop_back();
+  }
+  records.emplace_back(arena, protocol::no_timestamp, position_key, "", record.headers);
+  return true;
 }
 
 }  // namespace fencepost::fencing

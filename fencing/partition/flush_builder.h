@@ -14,6 +14,12 @@ namespace fencepost::fencing {
 class FlushBuilder {
  public:
   using Counts = std::vector<std::int32_t>;  // of the partitions of each output topic
+  // Whether a flush stores a PositionCopy.
+  enum class CopyNeed {
+    none,     // its store is not atomic
+    routine,  // the stored one may lag by watermarks, which keeps an idle chain cheap
+    exact,
+  };
 
   FlushBuilder(const TaskContext& context, PartitionFolder& folder, const LastCommit& last)
       : options_(context.options),
@@ -31,9 +37,17 @@ class FlushBuilder {
   client::Task<void> call_hook(InputPosition position, std::int64_t offset);
   asio::awaitable<void> log_skipped_steps();
   // Adds the snapshots and the offset's metadata, and returns what that metadata says.
-  CommittedState add_state(Checkpoint& checkpoint, ByteArena& arena);
+  CommittedState add_state(Checkpoint& checkpoint, ByteArena& arena, CopyNeed need);
+  // The text of the flush's PositionCopy.
+  [[nodiscard]] std::string copy_of(InputPosition position, CommittedState committed) const;
 
  private:
+  [[nodiscard]] bool is_copy_due(InputPosition position, const CommittedState& committed,
+                                 CopyNeed need) const;
+  // Returns whether it has added the position record.
+  bool add_copy(std::vector<PackedRecord>& records, ByteArena& arena,
+                const std::string& copy) const;
+
   const PartitionTaskOptions& options_;
   TaskServices& services_;
   const PartitionState& state_;

@@ -11,7 +11,10 @@ bool GroupProgress::has_offsets() const {
 }
 
 bool GroupProgress::has_read() const {
-  return std::ranges::any_of(partitions, [](const Partition& it) { return it.offset > 0; });
+  return std::ranges::any_of(partitions, [](const Partition& it) {
+    if (!it.state) return it.offset > 0;
+    return !it.state->is_unused && (it.offset > 0 || it.state->flush_number > 0);
+  });
 }
 
 std::int32_t GroupProgress::input_partitions() const {

@@ -20,7 +20,7 @@ struct GroupProgress {
   };
 
   [[nodiscard]] bool has_offsets() const;
-  // Whether it has moved past the start of any partition.
+  // Whether it may have folded a record of any partition.
   [[nodiscard]] bool has_read() const;
   // The lowest partition count that was committed with an offset; 0 without one.
   [[nodiscard]] std::int32_t input_partitions() const;

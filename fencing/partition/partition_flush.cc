@@ -121,7 +121,7 @@ client::Task<NextAction> PartitionFlusher::flush(StateStore& store, bool is_last
   }
   co_await builder_.log_skipped_steps();
   ByteArena arena;
-  const CommittedState committed = builder_.add_state(checkpoint, arena);
+  const CommittedState committed = builder_.add_state(checkpoint, arena, copy_need(store, is_last));
   checkpoint.packed_output = std::move(*output);
   const bool has_snapshots = !checkpoint.packed_snapshots.empty();
   const FlushSize size = steps_.size();
@@ -146,7 +146,7 @@ client::Task<NextAction> PartitionFlusher::flush(StateStore& store, bool is_last
     after_commit({position, clock_.now(), committed.input_partitions, is_offset_owed, folded.offset,
                   committed.awaited_ms},
                  size, elapsed);
-    CHECK(state_.flush_number == committed.flush_number);  // a takeover compares these
+    note_stored(folded, committed, has_snapshots);
     if (is_progress) reporter_.note_progress();
   } else if (!is_last && client::is_missing(outcome.error_code)) {
     next = co_await after_denied_partition(outcome, *counts);
@@ -158,6 +158,20 @@ client::Task<NextAction> PartitionFlusher::flush(StateStore& store, bool is_last
   }
   if (is_last) log_last_flush(outcome);
   co_return next;
+}
+
+FlushBuilder::CopyNeed PartitionFlusher::copy_need(const StateStore& store, bool is_last) const {
+  using Need = FlushBuilder::CopyNeed;
+  if (!store.is_transactional()) return Need::none;
+  return is_last || schedule_.is_requested() ? Need::exact : Need::routine;
+}
+
+void PartitionFlusher::note_stored(InputPosition position, const CommittedState& committed,
+                                   bool has_snapshots) {
+  CHECK(state_.flush_number == committed.flush_number);  // a takeover compares these
+  if (has_snapshots) state_.position_copy = builder_.copy_of(position, committed);
+  state_.has_position_record = committed.has_position_record;
+  state_.is_unused = committed.is_unused;
 }
 
 void PartitionFlusher::log_last_flush(const WriteOutcome& outcome) {

@@ -52,6 +52,8 @@ class PartitionFlusher {
   asio::awaitable<void> send(StateStore& store, Commit& commit);
   asio::awaitable<void> seal_and_send(StateStore& store, Commit& commit,
                                       asio::awaitable<void> meanwhile);
+  [[nodiscard]] FlushBuilder::CopyNeed copy_need(const StateStore& store, bool is_last) const;
+  void note_stored(InputPosition position, const CommittedState& committed, bool has_snapshots);
   void log_last_flush(const WriteOutcome& outcome);
   void after_commit(const LastCommit& commit, const FlushSize& size, Duration elapsed);
   Result<Next> after_failure(const StateStore& store, const WriteOutcome& outcome,

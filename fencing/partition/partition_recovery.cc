@@ -44,7 +44,10 @@ PartitionRecovery::PartitionRecovery(PartitionTaskOptions& options, TaskServices
   recovery.on_record = nullptr;
   recovery.on_record_view = [this](const protocol::Record& snapshot) {
     state_.table.queue_restore(snapshot);
-    ++restored_;
+    if (is_position_record(snapshot))
+      state_.has_position_record = snapshot.value.has_value();
+    else
+      ++restored_;
   };
 }
 
@@ -62,6 +65,8 @@ const PartitionOwnerOptions& PartitionRecovery::prepare() {
     state_.log_offset = -1;
     state_.flush_number = 0;
     state_.newest_source = 0;
+    state_.position_copy.clear();
+    state_.has_position_record = false;
   }
   options_.owner.recovery.start_offset = state_.log_offset;
   return options_.owner;
@@ -100,6 +105,7 @@ std::optional<Error> PartitionRecovery::timeout_error() const {
 void PartitionRecovery::keep_what_was_read() {
   if (!read_) return;
   state_.log_offset = read_->position;
+  state_.position_copy.clear();
   if (const std::optional<SnapshotSource>& source = read_->newest_source) {
     const bool is_stale =
         is_recreated(source->topic_id, services_.cluster.topic_id(options_.owner.input.topic));
@@ -126,6 +132,7 @@ client::Task<std::optional<TakenOver>> PartitionRecovery::attempt(StateStore& st
     co_return std::optional<TakenOver>();
   }
   if (Result<void> checked = check_deployment(*taken, verdict); !checked) co_return checked.error();
+  if (Result<void> checked = check_partitions(*taken); !checked) co_return checked.error();
   if (verdict.check == Check::mismatch) {
     const Result<InputPosition> position = co_await accept_loss(store, *taken, verdict.reason);
     if (!position) co_return position.error();
@@ -151,11 +158,11 @@ client::Task<std::optional<TakenOver>> PartitionRecovery::attempt(StateStore& st
 PartitionRecovery::Verdict PartitionRecovery::verify(const TakenOver& taken,
                                                      bool is_transactional) const {
   const StateDigest& found = state_.table.digest();
-  if (taken.committed_offset < 0 && taken.recovery.records_read == 0 && found.keys == 0)
-    return {Check::fresh};
+  const bool has_offset = taken.committed_offset >= 0 || !taken.offset_metadata.empty();
+  if (!has_offset && taken.recovery.records_read == 0 && found.keys == 0) return {Check::fresh};
   if (!is_transactional)
     return {Check::unverified, "this store keeps no checksum", EventCause::no_checksum};
-  if (taken.committed_offset < 0)
+  if (!has_offset)
     return {Check::unverified, "the group has no offset", EventCause::missing_offset};
   if (std::optional<Verdict> adopted = verify_adoption(taken)) return std::move(*adopted);
   const std::optional<CommittedState> committed = parse_committed_state(taken.offset_metadata);
@@ -171,10 +178,10 @@ PartitionRecovery::Verdict PartitionRecovery::verify(const TakenOver& taken,
         taken.is_input_recreated ? EventCause::recreated_input : EventCause::recreated_snapshots};
   if (taken.is_offset_behind || state_.flush_number > committed->flush_number)
     return {Check::unverified, "the offset is behind the snapshots", EventCause::offset_behind};
-  if (found == committed->digest) return {Check::verified};
+  if (state_.has_digest(committed->digest)) return {Check::verified};
   return {Check::mismatch, "the snapshots in " + to_string(options_.owner.snapshots) +
                                " do not match the checksum committed with offset " +
-                               std::to_string(taken.committed_offset) + ": expected " +
+                               std::to_string(taken.position.offset) + ": expected " +
                                to_string(committed->digest) + ", found " + to_string(found) +
                                "; snapshots were lost, or written by another program"};
 }
@@ -190,7 +197,7 @@ std::optional<PartitionRecovery::Verdict> PartitionRecovery::verify_adoption(
   if (is_recreated(parse_offset_metadata(taken.offset_metadata).snapshots,
                    taken.topic_ids.snapshots))
     changes.emplace_back("the snapshots are in another topic");
-  if (committed && committed->digest != found)
+  if (committed && !state_.has_digest(committed->digest))
     changes.push_back("the offset was committed for " + to_string(committed->digest) +
                       ", and the snapshots have " + to_string(found));
   if (!committed && state_.table.has_headerless())
@@ -215,6 +222,27 @@ Result<void> PartitionRecovery::check_deployment(const TakenOver& taken,
                           "topic; let the original deployment fold them, and copy it again",
                           EventAction::failed});
   return {};
+}
+
+// The TopicWatch finds the earlier count in the group's offsets, and a topology in its record.
+Result<void> PartitionRecovery::check_partitions(const TakenOver& taken) const {
+  const std::optional<CommittedState> copy = parse_committed_state(taken.offset_metadata);
+  const std::int32_t count = services_.topics.input_partitions();
+  if (taken.committed_offset >= 0 || options_.deployment || !copy ||
+      copy->input_partitions >= count)
+    return {};
+  const PartitionOwnerOptions& owner = options_.owner;
+  ProcessorEvent event{EventCause::added_partitions,
+                       "topic " + owner.input.topic + " had " +
+                           std::to_string(copy->input_partitions) + " of its " +
+                           std::to_string(count) +
+                           " partitions at the last commit, so keys move away from their state"};
+  if (owner.safety.on_added_partitions == AddedPartitions::warn) {
+    reporter_.warn(event);
+    return {};
+  }
+  event.action = EventAction::refused;
+  return owner.recovery.fail(ErrorKind::refused, event);
 }
 
 // A partition with nothing to adopt uses the label up too, or it would excuse a later loss.
@@ -281,6 +309,11 @@ void PartitionRecovery::adopt(const TakenOver& taken, const Verdict& verdict) {
   state_.time.waiting = WaitingRange::parse(upstream);
   state_.flushed_time = state_.time;
   if (taken.recovery.newest_source) state_.newest_source = folded_position(taken);
+  if (taken.recovery.newest_source || !taken.recovery.position_copy.empty())
+    state_.position_copy = taken.recovery.position_copy;
+  state_.is_unused = options_.deployment &&
+                     (verdict.check == Check::fresh ||
+                      (verdict.check == Check::verified && committed && committed->is_unused));
   state_.topic_ids = taken.topic_ids;
   if (!taken.is_input_recreated) options_.owner.last_input_id = taken.topic_ids.input;
   ProcessorCounters& counters = services_.counters;

@@ -50,6 +50,7 @@ class PartitionRecovery {
   void adopt(const TakenOver& taken, const Verdict& verdict);
   Result<void> adopt_headerless(const TakenOver& taken, const Verdict& verdict);
   [[nodiscard]] Result<void> check_deployment(const TakenOver& taken, const Verdict& verdict) const;
+  [[nodiscard]] Result<void> check_partitions(const TakenOver& taken) const;
   // Returns whether the group's offset lacks them.
   bool set_labels(const TakenOver& taken);
 

@@ -103,15 +103,25 @@ asio::awaitable<void> PartitionTask::sleep(Duration duration) {
 
 asio::awaitable<bool> PartitionTask::await_admission() {
   DeploymentWatch& deployment = services_->deployment;
+  Instant report_at = clock_.now() + deployment_log_stall_time;
+  bool is_stalled = false;
   while (!deployment.is_admitted()) {
-    if (is_stopping() || fail_if_refused()) co_return false;
+    if (is_stopping() || fail_if_refused() || recovery_.timeout_error()) co_return false;
     deployment.look(live_().generation);
-    if (const std::optional<Error>& problem = deployment.problem()) {
-      reporter_.warn(EventCause::lookup_failed, *problem);
-      co_return false;
+    const std::optional<Error>& problem = deployment.problem();
+    if (clock_.now() >= report_at || (problem && !is_stalled)) {
+      is_stalled = true;
+      report_at = clock_.now() + deployment_log_stall_time;
+      reporter_.note_recovery_event(
+          {EventCause::lookup_failed,
+           problem ? problem->text
+                   : "cannot check the deployment's record: " + options_.deployment->log_topic +
+                         " does not respond",
+           EventAction::stalled});
     }
-    co_await sleep(admission_poll_interval);
+    co_await sleep(is_stalled ? group_poll_interval : admission_poll_interval);
   }
+  if (is_stalled) reporter_.note_progress();
   co_return true;
 }
 

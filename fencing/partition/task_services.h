@@ -28,7 +28,7 @@ struct TaskServices : ReportServices {
         refetcher(executor, used_cluster, fetcher_options(options)),
         topics(executor, used_cluster, options.owner, options.log, options.on_event),
         downstream(used_cluster, fetcher, options),
-        deployment(used_cluster, fetcher, options.deployment.get()),
+        deployment(used_cluster, fetcher, options),
         counters(used_counters),
         workers(options.workers
                     ? options.workers

@@ -148,6 +148,7 @@ Result<void> resolve_steps(const ProcessorOptions& options, PartitionTaskOptions
   if (Result<void> loaded = check_and_load(options, given); !loaded) return loaded.error();
   client::SettingReader reader(given, client::ClientRole::processor);
   read_step_settings(options, reader, task);
+  task.owner.starts_at_end = read_offset_reset(reader) == client::OffsetReset::latest;
   if (reader.error()) return *reader.error();
   return {};
 }

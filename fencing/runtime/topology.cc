@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "client/settings/settings.h"
+#include "fencing/deployment_log.h"
 #include "fencing/runtime/settings.h"
 #include "protocol/base/terminal_text.h"
 #include "protocol/base/text.h"
@@ -128,6 +129,8 @@ Result<std::vector<TopologyTopic>> topics_of(const Topology& topology) {
     topics.push_back({options.snapshots, options.input, topology.topic_config});
     topics.back().config["cleanup.policy"] = "compact";
   }
+  topics.push_back({deployment_topic_of(topology.name), "", topology.topic_config});
+  topics.back().config["cleanup.policy"] = "compact";
   return topics;
 }
 

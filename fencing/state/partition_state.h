@@ -26,14 +26,22 @@ struct PartitionState {
     return table.digest().keys - (table.find(watermark_key).state ? 1 : 0);
   }
 
+  // Whether that digest was committed for this table, by any release.
+  [[nodiscard]] bool has_digest(const StateDigest& committed) const {
+    return committed == table.digest() || committed == with_position_record(table.digest());
+  }
+
   StateTable table;
   // Without its changes, the table includes every snapshot below this offset; -1: unknown.
   std::int64_t log_offset = -1;
   std::int64_t flush_number = 0;
   InputPosition newest_source = 0;  // behind the newest record that the snapshots name
   TopicIds topic_ids;
-  std::uint32_t adoption = 0;  // these two as in CommittedState
+  std::string position_copy;   // the newest in the snapshots; empty: unknown
+  std::uint32_t adoption = 0;  // these four as in CommittedState
   DeploymentStamp deployment;
+  bool has_position_record = false;
+  bool is_unused = false;
   PartitionTime time;
   PartitionTime flushed_time;
   std::int64_t late_records = 0;

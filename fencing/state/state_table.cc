@@ -142,7 +142,7 @@ void StateTable::queue_restore(const protocol::Record& snapshot) {
   next.value = snapshot.value ? snapshot.value->text() : std::string_view();
   next.key_hash = hash_of_key(next.key);
   next.timer_ms = no_timer;
-  next.is_tombstone = !snapshot.value;
+  next.is_tombstone = !snapshot.value || next.key == position_key;  // only its headers count
   next.has_source = false;
   for (const protocol::RecordHeader& header : snapshot.headers) {
     if (header.key == source_header_name)

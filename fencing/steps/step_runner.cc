@@ -80,7 +80,7 @@ StepResult StepRunner::run(const StepCall& step, const Call& call) {
     if (options_.time.has_upstream() && step.slot.key == watermark_key)
       throw std::invalid_argument("this key is reserved for watermarks");
     state = call(context);
-    if (state && step.slot.key == takeover_probe_key)
+    if (state && (step.slot.key == takeover_probe_key || step.slot.key == position_key))
       throw std::invalid_argument(
           "the snapshot topic reserves this key, so it cannot have a state");
     if (!state && context.has_set_timer())
@@ -249,6 +249,7 @@ void StepRunner::count(const StepCall& step, std::size_t snapshot_bytes, bool is
   else if (step.record == nullptr)
     ++pending_.timers;
   if (options_.time.is_event_time) pending_.last_source = step.source;
+  pending_.has_call = true;
   if (++pending_.steps > 1) return;
   pending_.first = step.id();
   pending_.first_snapshot_bytes = snapshot_bytes;

@@ -93,6 +93,8 @@ class StepRunner {
   [[nodiscard]] const OutputBuffer& output() const { return output_; }
   [[nodiscard]] const SkipList& skipped() const { return pending_.skipped; }
   [[nodiscard]] std::int64_t bad_steps() const { return pending_.bad_records; }
+  // Whether the fold or the timer callback has run in one of them.
+  [[nodiscard]] bool has_call() const { return pending_.has_call; }
   [[nodiscard]] StepCounts counts() const;
   // Begins a flush with the input at that position, and returns the one to commit.
   InputPosition prepare_flush(InputPosition position);
@@ -128,6 +130,7 @@ class StepRunner {
     std::int64_t timers = 0;
     std::int64_t bad_records = 0;
     std::int64_t late_records = 0;
+    bool has_call = false;
     bool has_gate_changed = false;
     bool has_gate_step = false;  // one without a call: a watermark, or a record that waits
     // Of the last step that must not be repeated: one with output, or any in event time.

@@ -54,6 +54,22 @@ struct RecordWorld : DeploymentWorld {
     REQUIRE(run(create_topics(client, topology_of(stamp.shape), [] { return false; })).ok());
     run_stages(stamp.shape, std::make_shared<Deployment>(Deployment{stamp}));
   }
+  // Ends the stages from that index on, even if they have failed.
+  void stop_from(int first) {
+    const auto begin = std::next(hosts.begin(), first);
+    for (auto it = begin; it != hosts.end(); ++it) it->stop();
+    wait(5);
+    hosts.erase(begin, hosts.end());
+  }
+  std::string recorded_shape() {
+    DeploymentLog log(client, "p--deployment", {});
+    REQUIRE(run(log.read()).ok());
+    return Shape::parse(log.record().shape).value().text();
+  }
+  [[nodiscard]] bool is_healthy() const {
+    return std::ranges::all_of(hosts,
+                               [](const auto& it) { return it.processor().status().is_healthy(); });
+  }
   [[nodiscard]] std::int64_t replaced_stages() const {
     return std::ranges::count_if(hosts, [](const simulation::HostedProcessor& it) {
       return it.processor().stop_cause().cause == EventCause::newer_deployment;
@@ -159,6 +175,148 @@ TEST_CASE("An unchanged instance restarts beside a canary, whose stage stays gua
   world.accept(join_shape, Harm::stranded_state);
 }
 
+TEST_CASE("A topology that has run on without an unconnected stage starts again", "[deployment]") {
+  RecordWorld world;
+  const std::string wide = join_shape + std::string(GENERATE(" web<in/1", " web<in/1 sum@web/1"));
+  const bool has_state = GENERATE(true, false);
+  CAPTURE(wide, has_state);
+  world.produce({has_state ? "a=r1" : "a=s1"});
+  REQUIRE(world.deploy(join_shape) == "");
+  REQUIRE(world.deploy(wide) == "");
+  world.wait(15);
+  world.stop_from(3);
+  world.wait(5);
+  world.stop_all();
+  world.produce({"a=s2"});
+  REQUIRE(world.begin(join_shape) == "");
+  CHECK(world.recorded_shape() == (has_state ? wide : join_shape));
+  if (!has_state) return;
+  SECTION("the stage returns with its state, and counts again") {
+    REQUIRE(world.deploy(wide) == "");
+    world.wait(15);
+    world.stop_all();
+    CHECK(world.output() == Texts{"a=s2r1"});
+    world.accept(join_shape, Harm::stranded_state);
+  }
+  SECTION("another name would repeat its input, until that is accepted") {
+    const std::string renamed = join_shape + std::string(" www<in/1");
+    CHECK(world.begin(renamed) != "");
+    CHECK(world.harms.at(0) == Harm::repeated_records);
+    world.settings.emplace_back("deployment.accept=web,sum");
+    CHECK(world.begin(renamed) == "");
+    CHECK(world.recorded_shape() == renamed);
+  }
+}
+
+TEST_CASE("A canary that has failed at its first record blocks nothing", "[deployment]") {
+  RecordWorld world;
+  world.write_and_delete_a_record("in");  // so that the canary commits an offset above 0
+  world.produce({"a=s1"});
+  REQUIRE(world.deploy(join_shape) == "");
+  REQUIRE(world.deploy(join_shape + std::string(" bug<in/1")) == "");
+  REQUIRE(world.hosts.back().processor().stop_cause().cause == EventCause::fold_failed);
+  world.stop_from(GENERATE(0, 3));
+  CHECK(world.deploy(join_shape + std::string(GENERATE("", " fixed<in/1", " bug<dead/1"))) == "");
+  world.wait(5);
+  CHECK(world.is_healthy());
+}
+
+TEST_CASE("Under auto.offset.reset=latest, even an unused stage keeps its name", "[deployment]") {
+  RecordWorld world;
+  world.settings.emplace_back("auto.offset.reset=latest");
+  world.run_once("p table<rates/1 web<in/1");
+  world.produce({"a=s1"});
+  world.accept("p table<rates/1 www<in/1", Harm::repeated_records);
+}
+
+TEST_CASE("A stage or a source is not dropped while its records wait", "[deployment]") {
+  RecordWorld world;
+  REQUIRE(world.deploy(join_shape) == "");
+  world.produce({"a=s1"}, "sales");
+  world.wait(1);
+  world.stop_all();
+  world.accept(GENERATE("p rates<rates/1 sales<sales/1", "p rates<rates/1 join@rates/1"),
+               Harm::stranded_records);
+}
+
+TEST_CASE("A drained stage is retired after its offsets have expired", "[deployment]") {
+  RecordWorld world;
+  world.run_once(long_shape);
+  REQUIRE(world.run(world.client.call_any(protocol::DeleteGroupsRequest{{"p-clean"}})).ok());
+  REQUIRE(world.committed_offset("p-clean", "p-clean", 0) == -1);
+  CHECK(world.begin(join_shape) == "");
+}
+
+TEST_CASE("An instance stops if its stage was retired before it joined", "[deployment]") {
+  RecordWorld world;
+  const std::string wide = join_shape + std::string(" web<in/1");
+  REQUIRE(world.begin(wide) == "");
+  const std::shared_ptr<Deployment> canary = world.begun;
+  REQUIRE(world.begin(join_shape + std::string(GENERATE("", " web<dead/1"))) == "");
+  world.run_stages(wide, canary);
+  CHECK(world.replaced_stages() == 4);
+}
+
+TEST_CASE("A new stage without its ACL blocks the rollback only if records are on their way",
+          "[deployment]") {
+  using namespace minibroker::security;
+  minibroker::ClusterSettings settings = ProcessorWorld::settings();
+  settings.authorizer = {true, true};
+  RecordWorld world(settings);
+  protocol::CreateAclsRequest request;
+  for (const char* group : {"p-copy", "p-clean"})
+    request.creations.push_back({static_cast<std::int8_t>(ResourceType::group), group,
+                                 static_cast<std::int8_t>(PatternType::literal), "User:*", "*",
+                                 static_cast<std::int8_t>(Operation::all),
+                                 static_cast<std::int8_t>(Permission::deny)});
+  REQUIRE(world.run(world.client.call_any(request)).ok());
+  world.run_once();
+  const std::string next =
+      GENERATE(join_shape + std::string(" copy<sales/1"), branched_shape, long_shape);
+  const bool has_sale = GENERATE(false, true);
+  if (has_sale) world.produce({"a=s2"}, "sales");
+  REQUIRE(world.deploy(next) == "");
+  REQUIRE_FALSE(world.is_healthy());
+  world.stop_from(0);
+  CAPTURE(next, has_sale, world.begin(join_shape));
+  CHECK(world.harms == Harms(has_sale && next == long_shape ? 1 : 0, Harm::stranded_records));
+}
+
+TEST_CASE("The record is replicated like the snapshots, or the start warns", "[deployment]") {
+  minibroker::ClusterSettings settings = ProcessorWorld::settings();
+  settings.broker_count = 3;
+  settings.topics.push_back({"p-table-state", 1, 3, {{"cleanup.policy", "compact"}}});
+  RecordWorld world(settings);
+  const bool exists = GENERATE(false, true);
+  if (exists) world.create("p--deployment");
+  world.wait();
+  REQUIRE(world.begin("p table<rates/1") == "");
+  const auto metadata = world.run(world.client.refresh_metadata(Texts{"p--deployment"})).value();
+  CHECK(metadata.topics.at(0).partitions.at(0).replica_nodes.size() == (exists ? 1 : 3));
+  CHECK(mentions(world.warnings, "fewer replicas") == exists);
+}
+
+TEST_CASE("An instance is unhealthy while the record's topic holds it up", "[deployment]") {
+  using minibroker::sim::FaultAction;
+  RecordWorld world;
+  REQUIRE(world.begin(join_shape) == "");
+  world.brokers().faults().add({.action = GENERATE(FaultAction::error, FaultAction::hold),
+                                .name = "outage",
+                                .api_key = protocol::ApiKey::produce,
+                                .topic = "p--deployment",
+                                .count = -1,
+                                .error = protocol::ErrorCode::not_enough_replicas});
+  const simulation::HostedTopology starting(*world.world, {world.topology_of(join_shape)}, 1);
+  world.run_stages(join_shape, world.begun);
+  world.wait(2);
+  CHECK_FALSE(starting.start_status().is_healthy());
+  CHECK_FALSE(world.is_healthy());
+  world.brokers().faults().remove("outage");
+  world.wait(50);
+  CHECK(starting.stages().size() == 3);
+  CHECK(world.is_healthy());
+}
+
 TEST_CASE("Each deletion of a stage's topics has to be accepted", "[deployment]") {
   RecordWorld world;
   world.run_once();
@@ -199,7 +357,9 @@ TEST_CASE("An application whose groups and stage topics were all deleted starts 
   RecordWorld world;
   world.run_once();
   const std::vector<TopologyTopic> topics = topics_of(world.topology_of(join_shape)).value();
-  for (const TopologyTopic& it : topics) world.remove(it.name);
+  const bool keeps_record = GENERATE(true, false);
+  for (const TopologyTopic& it : topics)
+    if (!keeps_record || it.name != "p--deployment") world.remove(it.name);
   const protocol::DeleteGroupsRequest request{.groups_names = {"p-rates", "p-sales", "p-join"}};
   REQUIRE(world.run(world.client.call_any(request)).ok());
   REQUIRE(world.deploy(join_shape).empty());

@@ -50,6 +50,10 @@ struct DeploymentWorld : ProcessorWorld {
       });
       topology.stages.push_back(
           {it.name, it.is_later() ? "" : it.input, it.after, is_last ? price_sale : pass_on});
+      if (it.name.starts_with("bug"))
+        topology.stages.back().fold = [](auto&&...) -> NewState {
+          throw std::logic_error("a bug");
+        };
     }
     return topology;
   }

@@ -29,6 +29,7 @@ fencing_test = executable('fencing_test', files(
   'simulation_test.cc',
   'deployment_record_test.cc',
   'processor_races_test.cc',
+  'processor_position_test.cc',
   'memory_watch_test.cc',
 ), override_options: unoptimised, link_with: [test_main, client_world, owner_world],
   dependencies: [fencing_example, simulated_cluster, catch2])

@@ -113,7 +113,12 @@ struct ProcessorWorld : tests::SimulatedCluster {
         .at(0)
         .metadata;
   }
-  Texts written() { return committed("state", 0); }
+  // Without position records.
+  Texts written() {
+    Texts records = committed("state", 0);
+    std::erase(records, std::string(position_key) + "=");
+    return records;
+  }
   Texts output() { return committed("out", 0); }
   std::int64_t offset() { return committed_offset("g", "in", 0); }
   [[nodiscard]] ProcessorStatus status() const { return host->processor().status(); }

@@ -318,6 +318,9 @@ TEST_CASE("A change of a deployment has the outcome that the manual gives", "[si
           {grow_under_latest, Rollout::stopped, true, "an added partition began at its start"},
           {delete_join, Rollout::stopped, true, "a deleted stage was reported"},
           {block_start, Rollout::stopped, true, "a blocked start was reported"},
+          {drop_unconnected, Rollout::stopped, true, "were dropped without a stop"},
+          {crash_canary, Rollout::stopped, false, "after two versions had crashed"},
+          {crash_canary, Rollout::stopped, true, "after two versions had crashed"},
       }));
   SimulationOptions options;
   options.faults.emplace();

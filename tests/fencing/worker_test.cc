@@ -149,6 +149,7 @@ struct ServiceWorld : tests::SimulatedCluster {
     for (int partition = 0; partition < 3; ++partition) {
       std::map<std::string, std::int64_t> sums;
       for (const std::string& record : committed("state", partition)) {
+        if (record.starts_with(position_key)) continue;
         const auto tally = parse_tally(record.substr(2));
         REQUIRE(tally.has_value());
         sums[record.substr(0, 1)] = tally->sum;

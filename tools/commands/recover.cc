@@ -116,6 +116,7 @@ int run(const RecoverOptions& options) {
   OneKey one;
   if (options.key)
     reading.on_record_view = [&](const protocol::Record& it) {
+      if (fencing::is_position_record(it)) return;
       if ((it.key ? it.key->text() : std::string_view()) == *options.key) one.take(it);
     };
   std::optional<Result<fencing::Recovery>> recovery =

@@ -87,6 +87,7 @@ Task<SeenPartition> read_partition(client::ClusterClient& cluster, TortureTopics
   if (!events) co_return events.error();
   const TopicPartition state{topics.snapshots, partition};
   const RecordVisitor add_snapshot = [&seen](const protocol::Record& it) {
+    if (fencing::is_position_record(it)) return;
     const Result<fencing::SnapshotSource> source = fencing::source_of(it);
     seen.snapshots.push_back(
         {it.offset, field_text(it.key), field_text(it.value), source ? source->offset : -1});

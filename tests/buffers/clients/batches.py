@@ -187,7 +187,7 @@ class Cases:
         with generated.open("rb") as file:
             expected = tallies(split_records(file), latest)
             require_equal("tallies", self.read("tallies", b"%k", b"%s"), expected)
-        snapshots = self.read("state", b"%k", b"%s")
+        snapshots = (it for it in self.read("state", b"%k", b"%s") if it[0] != b"__fencepost_position")
         assert {key: value.split(b" last_offset")[0] for key, value in snapshots} == latest
         print(f"ok   the worker emitted every tally, and stored those of {len(latest)} keys")
 

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "fencing/stored_positions.h"
+
 namespace fencepost::check {
 
 namespace {
@@ -82,7 +84,8 @@ void Ledger::read_batch(const TopicPartition& partition, const protocol::RecordB
   const Result<std::vector<protocol::Record>> records = batch.records();
   if (!records) return;
   for (const protocol::Record& it : *records) {
-    if (is_superseded(it)) continue;
+    // How often a Processor writes its position depends on timing, so that is no result.
+    if (is_superseded(it) || fencing::is_position_record(it)) continue;
     TopicRecord record{partition,
                        {to_nullable(it.key), to_nullable(it.value)},
                        it.timestamp,

@@ -27,11 +27,16 @@ constexpr const char* used_label_path = "an edit was reported under a used label
 constexpr const char* adoption_path = "an edit was adopted";
 constexpr const char* lost_stage_path = "a deleted stage was reported";
 constexpr const char* latest_path = "an added partition began at its start";
+constexpr const char* dropped_path = "unconnected stages were dropped without a stop";
+constexpr const char* crashed_path = "rolled back after two versions had crashed";
+constexpr const char* cold_path = "started again unchanged";
+constexpr const char* expired_path = "started again after its offsets had expired";
 
 // So that the report shows those that no run has reached.
 void list_outcomes(Findings& findings) {
   for (const char* it : {grown_path, overridden_path, rollback_path, advised_path, edit_path,
-                         used_label_path, adoption_path, lost_stage_path, latest_path})
+                         used_label_path, adoption_path, lost_stage_path, latest_path, dropped_path,
+                         crashed_path, cold_path, expired_path})
     findings.reach(fmt::format("{}{}", outcome_prefix, it), false);
   for (const std::string_view it :
        {name_of(Rollout::stopped), name_of(Rollout::rolling), name_of(Rollout::hasty),
@@ -64,7 +69,7 @@ class DeploymentRun {
       if (current_->layout.middle.size() >= middle_stages_for(it.kind)) make_change(it);
     }
     wait(std::chrono::seconds(2));
-    end_faults();
+    start_cold();
     drain();
     wait(std::chrono::seconds(1));  // for a surplus result
     return context_.supervisor.finish();
@@ -235,6 +240,8 @@ class DeploymentRun {
     if (change.kind == ChangeKind::delete_join) return delete_join(layout);
     if (change.kind == ChangeKind::grow_under_latest) return grow_under_latest(layout);
     if (change.kind == ChangeKind::block_start) return block_start(layout);
+    if (change.kind == ChangeKind::drop_unconnected) return drop_unconnected(layout, change);
+    if (change.kind == ChangeKind::crash_canary) return crash_canary(layout, change);
     if (change.meddling != Meddling::none) come_to_rest();
     const bool moves_keys = change.kind == ChangeKind::add_input_partition && layout.numbers_sales;
     if (moves_keys)
@@ -348,6 +355,61 @@ class DeploymentRun {
     wait(stall_report_time + std::chrono::seconds(3));
     context_.cluster.faults().remove(rule.name);
     settle(next, "a start does not go on when the coordinator is back");
+  }
+
+  // A version without a `before` may not be refused.
+  void replace_instance(int worker, Version& version) {
+    instances_.assign(worker, &version);
+    require([&] { return instances_.is_as_assigned(worker); }, "an instance does not start");
+    wait(std::chrono::seconds(4));
+  }
+
+  // The stages reach all instances, or only a canary that is then shut down.
+  void drop_unconnected(const Layout& layout, const DeploymentChange& change) {
+    come_to_rest();
+    Version& narrow = aim_at({layout});
+    settle(narrow, "a restart does not come to run");
+    Layout wider = layout;
+    wider.table = "table";
+    wider.has_bystander = true;
+    Version& wide = aim_at({wider});
+    replace_instance(0, wide);
+    if (change.is_retried) replace_instance(1, wide);
+    instances_.aim_at(narrow);
+    if (change.is_retried) replace_instance(1, narrow);
+    stop({0});
+    wait(group_session_timeout + std::chrono::seconds(3));
+    if (change.is_drained) stop({1});
+    settle(narrow, "a deployment that has run alone does not start again");
+    reach(dropped_path);
+  }
+
+  void crash_canary(Layout layout, const DeploymentChange& change) {
+    if (current_->layout.is_released) return;
+    come_to_rest();
+    layout.crashes_in_branch = change.is_drained && change.is_retried;
+    for (const char* name : {"canary", "canary_v2"}) {
+      if (change.is_drained) stop({0, 1});
+      layout.crashing = name;
+      Version& canary = aim_at({layout});
+      instances_.assign(0, &canary);
+      require([&] { return canary.has_crashed; }, "a canary does not get to its first record");
+      stop({0});
+      if (layout.crashes_in_branch) roll_back();
+    }
+    roll_back();
+    reach(crashed_path);
+  }
+
+  // Whatever has run alone and in health can be started again unchanged.
+  void start_cold() {
+    come_to_rest();
+    stop({0, 1});
+    const bool has_expired = Dice(plan_.plan.seed, "cold start").one_in(3);
+    if (has_expired) delete_groups_by_hand(context_);
+    settle(aim_at({.layout = current_->layout, .has_expired_offsets = has_expired}),
+           "the deployment does not start again");
+    reach(has_expired ? expired_path : cold_path);
   }
 
   [[nodiscard]] int count_later_partitions() const {

@@ -41,6 +41,15 @@ bool is_excluded_by(const fencing::Shape& record, const Version& version) {
                              [&](const auto& it) { return record.find(it.name) == nullptr; });
 }
 
+bool has_audits(const minibroker::Cluster& cluster) {
+  LogHistory results({priced_topic, 0});
+  while (results.update(cluster)) continue;
+  return std::ranges::any_of(results.entries(), [](const LogHistory::Entry& it) {
+    return it.fate == LogHistory::Fate::committed && it.record.value &&
+           it.record.value->text().starts_with("audit ");
+  });
+}
+
 }  // namespace
 
 Instances::Instances(Context& context)
@@ -66,9 +75,10 @@ fencing::Topology Instances::topology_for(const Version& version, const std::str
   for (const std::string& it : processor_options(context_.plan, context_.around, name).settings)
     if (!it.starts_with("group.id=")) topology.settings.push_back(it);
   for (fencing::TopologyStage& stage : topology.stages)
-    stage.configure = [this,
+    stage.configure = [this, &version,
                        prefix = name + " " + stage.name + "  "](fencing::ProcessorOptions& it) {
       it.flush = context_.plan.flush;
+      if (version.has_expired_offsets) it.safety.on_missing_offset = fencing::OffsetReset::earliest;
       it.log = [this, prefix](auto, const std::string& line) { context_.trace(prefix + line); };
     };
   return topology;
@@ -243,6 +253,10 @@ void Instances::judge_first_start(const Version& version) {
     return it.assigned == before && it.version == before && it.runs_stages && !it.was_frozen &&
            it.launched_at < version.aimed_at;
   });
+  // A branch counts once it has committed work.
+  if (!is_running && before->layout.has_audit && !version.layout.has_audit &&
+      !has_audits(context_.cluster))
+    return;
   if (!true_stakes(context_.cluster, before->topology, version.topology, is_running).empty())
     context_.findings.violate(
         fmt::format("a change starts although {}", is_running ? "an old instance has other edges"
@@ -270,6 +284,8 @@ void Instances::judge_exit(const Slot& slot, const HostedTopology& ended) {
       context_.findings.reach("deployment: an outdated instance stopped itself");
     else if (slot.version->has_edited_state && cause == fencing::EventCause::checksum_mismatch)
       slot.version->has_reported_edit = true;
+    else if (!slot.version->layout.crashing.empty() && cause == fencing::EventCause::fold_failed)
+      slot.version->has_crashed = true;
     else
       context_.findings.violate(ended.name() + " exits: " + own->error().text);
   }
@@ -291,6 +307,11 @@ void Instances::judge_refusal(const Slot& slot) {
     stakes = true_stakes(
         context_.cluster, version.before->topology, version.topology,
         version.before->ran_at + 2 * Supervisor::tick + group_session_timeout > context_.now());
+  // The join would not wait for what a retired source has sent.
+  if (version.before != nullptr && version.before->layout.has_web && !version.layout.has_web &&
+      StageTruth(context_.cluster, version.topology, {version.layout.join, {}, {"web"}})
+          .has_unread_records())
+    stakes.insert(Harm::stranded_records);
   if (version.moves_keys) stakes.insert(Harm::moved_keys);
   if (version.has_lost_topics) stakes.insert(Harm::lost_topic);
   for (const fencing::Objection& it : slot.objections) {

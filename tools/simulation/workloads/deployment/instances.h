@@ -12,10 +12,11 @@ namespace fencepost::simulation {
 // One rollout of a layout, and what has become of it.
 struct Version {
   Layout layout;
-  const Version* before = nullptr;  // what ran until then; null once it is replaced
-  bool moves_keys = false;          // the input of a stateful stage has grown
-  bool has_edited_state = false;    // which its state.adopt does not cover
-  bool has_lost_topics = false;     // which its settings do not accept
+  const Version* before = nullptr;   // what ran until then; null once it is replaced
+  bool moves_keys = false;           // the input of a stateful stage has grown
+  bool has_edited_state = false;     // which its state.adopt does not cover
+  bool has_lost_topics = false;      // which its settings do not accept
+  bool has_expired_offsets = false;  // so it runs with on_missing_offset=earliest
 
   fencing::Topology topology = topology_of(layout);
   bool has_started = false;  // false again if an old instance has recorded a rollback
@@ -25,6 +26,7 @@ struct Version {
   // Of the last start that was rightly refused.
   std::vector<fencing::Objection> objections = {};
   bool has_reported_edit = false;
+  bool has_crashed = false;
 };
 
 // The context and the versions must outlive it.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <stdexcept>
 
 #include "protocol/base/text.h"
 
@@ -23,6 +24,14 @@ NewState pass_on(KeyState, const InputRecord& record, Context& context) {
 
 NewState ignore(KeyState, const InputRecord&, Context&) {
   return std::nullopt;
+}
+
+NewState remember(KeyState, const InputRecord& record, Context&) {
+  return std::string(record.value.value_or(""));
+}
+
+NewState crash(KeyState, const InputRecord&, Context&) {
+  throw std::logic_error("the canary has a bug");
 }
 
 NewState number(KeyState state, const InputRecord& record, Context& context) {
@@ -96,6 +105,12 @@ fencing::Topology topology_of(const Layout& layout) {
          {layout.audits_late && !layout.middle.empty() ? layout.middle.back() : layout.sales},
          sales_folds::publish("audit ")});
   if (layout.has_bystander) stages.push_back({"bystander", rates_topic, {}, sales_folds::ignore});
+  if (!layout.table.empty())
+    stages.push_back({layout.table, priced_topic, {}, sales_folds::remember});
+  if (layout.crashes_in_branch)
+    stages.push_back({layout.crashing, {}, {layout.sales}, sales_folds::crash});
+  else if (!layout.crashing.empty())
+    stages.push_back({layout.crashing, rates_topic, {}, sales_folds::crash});
   return topology;
 }
 
@@ -152,6 +167,8 @@ Layout changed(Layout layout, ChangeKind kind) {
     case ChangeKind::grow_under_latest:
     case ChangeKind::delete_join:
     case ChangeKind::block_start:
+    case ChangeKind::drop_unconnected:
+    case ChangeKind::crash_canary:
     case ChangeKind::none:
     case ChangeKind::add_input_partition:
     case ChangeKind::edit_key:
@@ -197,6 +214,10 @@ std::string_view describe_change(const Layout& layout, ChangeKind kind) {
       return "delete the topics of the join";
     case ChangeKind::block_start:
       return "start without a coordinator";
+    case ChangeKind::drop_unconnected:
+      return "roll unconnected stages in and out";
+    case ChangeKind::crash_canary:
+      return "try two versions that crash, and roll back";
     case ChangeKind::edit_key:
       return "edit a key's state";
   }

@@ -31,9 +31,12 @@ struct Layout {
   std::int32_t partitions = 1;  // Topology::partitions
   bool is_released = false;     // it stores no shape, and checks none
   std::vector<std::string> settings = {};
-  bool has_bystander = false;  // a stage that is connected to no other
-  bool starts_at_end = false;  // auto.offset.reset=latest
-  bool audits_late = false;    // the branch follows the last middle stage
+  bool has_bystander = false;      // a stage that is connected to no other
+  bool starts_at_end = false;      // auto.offset.reset=latest
+  bool audits_late = false;        // the branch follows the last middle stage
+  std::string table = {};          // an unconnected stage with state; empty: none
+  std::string crashing = {};       // a stage that fails at its first record; empty: none
+  bool crashes_in_branch = false;  // that stage follows the sales, instead of being unconnected
 };
 
 enum class ChangeKind {
@@ -54,6 +57,8 @@ enum class ChangeKind {
   grow_under_latest,
   delete_join,
   block_start,
+  drop_unconnected,
+  crash_canary,
   edit_key,
 };
 inline constexpr int change_kind_count = static_cast<int>(ChangeKind::edit_key) + 1;

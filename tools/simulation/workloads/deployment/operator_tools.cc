@@ -5,6 +5,7 @@
 #include "client/admin/topics.h"
 #include "client/group/group_member.h"
 #include "client/routing/response_error.h"
+#include "protocol/messages/delete_groups.h"
 
 namespace fencepost::simulation {
 
@@ -49,7 +50,31 @@ asio::awaitable<bool> try_reset(client::ClusterClient& tool,
   co_return true;
 }
 
+// Each broker deletes the groups that it coordinates.
+asio::awaitable<bool> try_group_deletion(client::ClusterClient& tool,
+                                         const minibroker::Cluster& cluster) {
+  protocol::DeleteGroupsRequest request;
+  for (const minibroker::GroupState& it : cluster.groups())
+    request.groups_names.push_back(it.group_id);
+  const Result<protocol::MetadataResponse> metadata = co_await tool.refresh_metadata(std::nullopt);
+  if (!metadata) co_return false;
+  for (const auto& it : metadata->brokers) {
+    const auto response = co_await tool.call_broker(it.node_id, request);
+    if (!response) co_return false;
+  }
+  for (const minibroker::GroupState& it : cluster.groups())
+    if (!it.offsets.empty()) co_return false;
+  co_return true;
+}
+
 }  // namespace
+
+void delete_groups_by_hand(Context& context) {
+  context.trace("the operator deletes all groups");
+  repeat_tool(context, [&](client::ClusterClient& tool) {
+    return try_group_deletion(tool, context.cluster);
+  });
+}
 
 void delete_topic_by_hand(Context& context, const std::string& topic) {
   context.trace("the operator deletes " + topic);

@@ -101,10 +101,10 @@ Epilogue draw_epilogue(const Plan& plan) {
       plan.adds_partition || has_fault(plan, FaultKind::lose_tail, snapshot_topic) ||
       has_fault(plan, FaultKind::retention) || has_fault(plan, FaultKind::stray_tombstone);
   if (has_cause || dice.one_in(15)) return Epilogue::restart;
+  if (may_be_blocked || has_fault(plan, FaultKind::lose_tail, input_topic)) return Epilogue::none;
+  if (plan.expires_offsets) return Epilogue::long_stop;
   // The snapshots must still show how far the input was folded.
-  const bool keeps_positions = !plan.compacts && !plan.expires_offsets && !may_be_blocked &&
-                               !has_fault(plan, FaultKind::lose_tail, input_topic);
-  return keeps_positions && dice.one_in(15) ? Epilogue::old_offset : Epilogue::none;
+  return !plan.compacts && dice.one_in(15) ? Epilogue::old_offset : Epilogue::none;
 }
 
 // The journal is ordered by the workers' clocks, and brokers expire producers by their timestamps.
@@ -219,7 +219,7 @@ void add_conditions(Plan& plan, const Workload& workload) {
   add_size_limits(plan);
   add_commit_hook(plan);
   if (!loses_input) add_bad_records(plan);
-  // An expired offset takes the checksum and the partition count with it.
+  // The checkers of these need the group's offset.
   if (!plan.expires_offsets) {
     add_partition(plan);
     add_snapshot_loss(plan);

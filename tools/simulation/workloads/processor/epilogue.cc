@@ -21,6 +21,8 @@ constexpr const char* damage_path = "at rest: lost snapshots detected";
 constexpr const char* harmless_path = "at rest: a loss that changed no state raised no alarm";
 constexpr const char* kept_path = "at rest: state kept through an eager rebalance";
 constexpr const char* old_offset_path = "at rest: an old offset raised no alarm";
+constexpr const char* expiry_path = "at rest: resumed exactly after the offsets had expired";
+constexpr const char* expired_input_path = "at rest: input that expired with the offsets reported";
 
 // Without a process, it has no partitions and is starting.
 fencing::ProcessorStatus status_of(Driver& driver, int worker) {
@@ -32,6 +34,13 @@ int running_partitions(Driver& driver, int worker) {
   return static_cast<int>(std::ranges::count(status_of(driver, worker).partitions,
                                              PartitionPhase::running,
                                              &fencing::PartitionStatus::phase));
+}
+
+bool run_first_worker_alone(Driver& driver) {
+  driver.fleet().revive(0);
+  return driver.require(
+      [&] { return running_partitions(driver, 0) == driver.context().input_partitions; },
+      "a restarted worker does not take every partition over");
 }
 
 bool stay_idle(Driver& driver) {
@@ -165,10 +174,7 @@ bool restart(Driver& driver, Epilogue obstacle) {
   if (obstacle == Epilogue::no_coordinator && !start_without_coordinator(driver)) return false;
   if (obstacle == Epilogue::blocked_recovery && !start_behind_open_transaction(driver))
     return false;
-  driver.fleet().revive(0);
-  if (!driver.require([&] { return running_partitions(driver, 0) == context.input_partitions; },
-                      "a restarted worker does not take every partition over"))
-    return false;
+  if (!run_first_worker_alone(driver)) return false;
   judge_takeovers(driver, is_damaged);
   return join_second_worker(driver) &&
          driver.feed_and_catch_up("the input is not folded after a restart");
@@ -191,17 +197,50 @@ void start_from_old_offsets(Driver& driver) {
     driver.context().findings.reach(old_offset_path);
 }
 
+// Retention deletes all input of partition 0: only what was folded, or also what has arrived since.
+bool let_time_pass(Driver& driver, bool deletes_unread_input) {
+  // The cleaner leaves the last segment alone, and each takeover begins a new one.
+  for (int round = 0; round < 3 && driver.context().plan.compacts; ++round)
+    if (!driver.shut_down() || !driver.wait(seconds(5)) || !run_first_worker_alone(driver))
+      return false;
+  if (!driver.shut_down()) return false;
+  driver.context().trace("all workers are down for longer than offsets and input are kept");
+  if (deletes_unread_input) driver.input().feed_some();
+  if (!driver.wait(seconds(3))) return false;
+  driver.injector().add({.kind = FaultKind::delete_records, .topic = input_topic, .partition = 0});
+  return driver.wait(seconds(75));
+}
+
+void start_after_long_stop(Driver& driver) {
+  Context& context = driver.context();
+  const Workload& workload = context.options.workload;
+  if (!let_time_pass(driver, context.plan.seed % 2 == 0 && !workload.context_fold)) return;
+  const StateChecker& trimmed = driver.checkers().front();
+  const bool has_expired = trimmed.committed_offset() < 0;
+  context.policies.safety.on_missing_offset = fencing::OffsetReset::earliest;
+  if (!run_first_worker_alone(driver)) return;
+  for (const fencing::PartitionStatus& it : status_of(driver, 0).partitions)
+    if (!it.is_verified && context.offset_defect(it.partition).empty())
+      context.report_wrong_state(it.partition, "a takeover after a long stop is not verified");
+  if (!driver.feed_and_catch_up("the input is not folded after a long stop")) return;
+  // The operator excuses a partition when it reports the loss.
+  if (trimmed.may_lack_input() && !trimmed.is_excused() && context.offset_defect(0).empty())
+    context.report_wrong_state(0, "input has expired with the offsets, and no worker says so");
+  context.findings.reach(trimmed.may_lack_input() ? expired_input_path : expiry_path, has_expired);
+}
+
 }  // namespace
 
 void note_epilogue_paths(Findings& findings) {
   for (const char* path : {idleness_path, coordinator_path, stall_path, damage_path, harmless_path,
-                           kept_path, old_offset_path})
+                           kept_path, old_offset_path, expiry_path, expired_input_path})
     findings.reach(path, false);
 }
 
 void play_epilogue(Driver& driver) {
   const Epilogue epilogue = driver.context().plan.epilogue;
   if (epilogue == Epilogue::old_offset) return start_from_old_offsets(driver);
+  if (epilogue == Epilogue::long_stop) return start_after_long_stop(driver);
   if (epilogue == Epilogue::none || (epilogue == Epilogue::idleness && !stay_idle(driver))) return;
   if (!restart(driver, epilogue) || std::ranges::none_of(driver.checkers(), [](const auto& it) {
         return it.may_lack_snapshots();

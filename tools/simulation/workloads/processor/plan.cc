@@ -52,7 +52,8 @@ constexpr std::array epilogue_texts{"",
                                     ", long idleness",
                                     ", a start without a coordinator",
                                     ", a start behind an open transaction",
-                                    ", a start from an old offset"};
+                                    ", a start from an old offset",
+                                    ", a long stop"};
 
 ApiKey draw_trigger(Dice& dice, const Plan& plan) {
   const bool is_classic = plan.protocol != "consumer";
@@ -273,9 +274,8 @@ Script script_of(const Plan& plan) {
   if (plan.compacts) {
     settings.log_initial_task_delay = settings.log_cleaner_backoff = seconds(1);
     config.insert({{"segment.ms", "500"}, {"min.cleanable.dirty.ratio", "0.01"}});
-    // With both offsets and tombstones gone, no policy can restore the exact state.
     // Under a quota, a recovery may take longer than this.
-    if (!plan.expires_offsets && !plan.has_quotas) config["delete.retention.ms"] = "4000";
+    if (!plan.has_quotas) config["delete.retention.ms"] = "4000";
   }
   if (plan.expires_ids) {
     settings.transactional_id_expiration = settings.producer_id_expiration = seconds(4);

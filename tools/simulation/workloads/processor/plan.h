@@ -43,6 +43,7 @@ enum class Epilogue {
   no_coordinator,    // a worker starts while its group has no coordinator
   blocked_recovery,  // a worker starts behind a transaction that stays open
   old_offset,        // the group's offset is set back to an earlier commit, checksum included
+  long_stop,         // offsets and tombstones expire, and retention deletes input
 };
 
 struct Plan {

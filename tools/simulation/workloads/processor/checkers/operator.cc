@@ -50,8 +50,6 @@ void note_paths(Findings& findings, const ProcessorEvent& event) {
                  cause == EventCause::slow_recovery);
   findings.reach("takeover: unverified, as the offset lags",
                  action == EventAction::unverified && cause == EventCause::offset_behind);
-  findings.reach("takeover: unverified, as the offset is gone",
-                 action == EventAction::unverified && cause == EventCause::missing_offset);
   findings.reach("reader: stale leader recognized", cause == EventCause::stale_leader);
   findings.reach("fence: flush at revocation refused",
                  action == EventAction::given_up && cause == EventCause::flush_fenced);

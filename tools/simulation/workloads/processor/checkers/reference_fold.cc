@@ -65,7 +65,7 @@ class RecordingContext : public fencing::Context {
 void apply_snapshot(Table& table, const protocol::Record& snapshot) {
   const std::string key(snapshot.key.value().text());
   table.erase(key);
-  if (!snapshot.value) return;
+  if (!snapshot.value || fencing::is_position_record(snapshot)) return;
   StoredKey& stored = table[key];
   stored.state = snapshot.value->text();
   for (const protocol::RecordHeader& it : snapshot.headers)

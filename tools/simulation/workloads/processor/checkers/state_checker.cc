@@ -14,6 +14,12 @@ using fencing::BadRecordPolicy;
 
 constexpr const char* recreated_input_path = "policy: recreated input folded into the state";
 
+std::string flush_number_of(const protocol::Record& record) {
+  for (const protocol::RecordHeader& it : record.headers)
+    if (it.key == fencing::flush_header_name && it.value) return std::string(it.value->text());
+  return {};
+}
+
 }  // namespace
 
 StateChecker::StateChecker(Context& context, int partition, OutputChecker& outputs)
@@ -91,6 +97,10 @@ std::optional<std::size_t> StateChecker::entries_up_to(
 // Returns false when the input that it names has not been seen or decided yet.
 bool StateChecker::check_commit(const LogHistory::Indexes& commit) {
   const protocol::Record& newest = snapshots_.entries()[commit.back()].record;
+  // It only copies the group's offset, which check_offset() judges.
+  if (commit.size() == 1 && fencing::is_position_record(newest) &&
+      flush_number_of(newest) == last_flush_)
+    return true;
   const Result<fencing::SnapshotSource> source = fencing::source_of(newest);
   if (!source) {
     if (!newest.value && has_fault(context_.plan, FaultKind::stray_tombstone)) return true;
@@ -121,6 +131,7 @@ bool StateChecker::check_commit(const LogHistory::Indexes& commit) {
     drop_failed_timers(newest.timestamp);
   }
   compare(newest, source->offset);
+  last_flush_ = flush_number_of(newest);
   return true;
 }
 

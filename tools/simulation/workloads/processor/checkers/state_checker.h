@@ -98,6 +98,7 @@ class StateChecker {
   std::size_t folded_ = 0;    // input entries in expected_
   std::size_t replayed_ = 0;  // journal entries in expected_
   std::size_t checked_ = 0;   // commits in actual_
+  std::string last_flush_;    // the number of the last of them
   std::int64_t committed_offset_ = -1;
   bool is_offset_covered_ = false;  // the checked snapshots hold all input below it
   bool may_lack_snapshots_ = false;
