@@ -2,6 +2,7 @@
 // from the snapshot partition of the same index: what lies between would be lost for ever.
 #include <algorithm>
 
+#include "fencing/stored_positions.h"
 #include "tools/scenario/properties/log_cursor.h"
 #include "tools/scenario/properties/property.h"
 #include "tools/scenario/properties/snapshot_stores.h"
@@ -28,6 +29,7 @@ struct LoadedSnapshots {
   void take(const minibroker::BatchSummary& batch) {
     for (const std::string& text : batch.records) {
       const KeyValue record = parse_record(text);
+      if (record.key == fencing::position_key) continue;
       Last& last = by_key[record.key.value_or("")];
       if (batch.base_offset < last.base_offset) continue;
       if (last.position) positions.erase(positions.find(*last.position));

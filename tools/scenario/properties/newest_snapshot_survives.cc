@@ -1,5 +1,6 @@
 // The last visible snapshot of a key is its newest: no older state lies on top of it. Newest is the
 // one that carries the highest input offset (@N), also after compaction has removed it.
+#include "fencing/stored_positions.h"
 #include "tools/scenario/properties/log_cursor.h"
 #include "tools/scenario/properties/property.h"
 #include "tools/scenario/properties/snapshot_stores.h"
@@ -60,7 +61,7 @@ class NewestSnapshotSurvives : public PropertyOf<NewestSnapshotSurvives> {
       if (!is_committed_data(batch)) continue;
       for (const std::string& text : batch.records) {
         const KeyValue record = parse_record(text);
-        if (!record.key) continue;
+        if (!record.key || record.key == fencing::position_key) continue;
         stale.erase(*record.key);
         if (!record.value) continue;
         const auto offset = snapshot_offset(*record.value);

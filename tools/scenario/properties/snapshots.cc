@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "fencing/stored_positions.h"
 #include "protocol/base/text.h"
 
 namespace fencepost::scenario {
@@ -33,7 +34,7 @@ std::map<std::string, std::string> committed_state(const minibroker::PartitionSt
     if (!is_visible(batch, end)) continue;
     for (const std::string& text : batch.records) {
       const KeyValue record = parse_record(text);
-      if (!record.key) continue;
+      if (!record.key || record.key == fencing::position_key) continue;
       if (record.value)
         state[*record.key] = *record.value;
       else
