@@ -10,6 +10,7 @@
 #include "client/consumer/partition_reader.h"
 #include "client/network/system_clock.h"
 #include "client/settings/configuration.h"
+#include "fencing/stored_positions.h"
 #include "fencing/time/watermarks.h"
 #include "fencing/topic_check.h"
 
@@ -35,6 +36,8 @@ END $$)";
 
 // One statement is one transaction, so a copier holds no lock between two round trips. The version
 // is compared in place of the offset, because a rebuild comes by the same offsets again.
+// Each tombstone looks its own row up. In a join, the planner would take a topic without statistics
+// for one row, and compare all its rows with all changes.
 constexpr const char* compare_and_set = R"(WITH advanced AS (
   UPDATE state_positions SET version = txid_current(), topic_id = $4, next_offset = $5,
     leader_epoch = $6, as_of_ms = $7, is_complete = $8
@@ -46,8 +49,10 @@ constexpr const char* compare_and_set = R"(WITH advanced AS (
 ), cleared AS (
   DELETE FROM state USING advanced WHERE $12 AND topic = $1 AND partition = $2
 ), deleted AS (
-  DELETE FROM state USING changes
-  WHERE topic = $1 AND partition = $2 AND key_hash = sha256(changes.key) AND changes.value IS NULL
+  DELETE FROM state WHERE ctid = ANY (ARRAY(
+    SELECT (SELECT ctid FROM state
+            WHERE topic = $1 AND partition = $2 AND key_hash = sha256(changes.key))
+    FROM changes WHERE value IS NULL))
 ), written AS (
   INSERT INTO state (topic, partition, key, value, record_offset)
   SELECT $1, $2, * FROM changes WHERE value IS NOT NULL ON CONFLICT (topic, partition, key_hash)
@@ -110,7 +115,9 @@ bool store(PGconn* database, Position& position, const std::vector<protocol::Rec
            bool clears = false) {
   std::string keys, values, offsets;
   for (const protocol::Record& record : records) {
-    if (!record.key || record.key->text() == fencing::watermark_key) continue;
+    if (!record.key || record.key->text() == fencing::watermark_key ||
+        fencing::is_position_record(record))
+      continue;
     const std::string comma = keys.empty() ? "" : ",";
     keys += comma + '"' + to_hex(as_bytes(record.key->text())) + '"';
     values += comma + (record.value ? '"' + to_hex(as_bytes(record.value->text())) + '"' : "NULL");

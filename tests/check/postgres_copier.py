@@ -75,6 +75,7 @@ class History:
         self.producer.begin_transaction()
         for (partition, key), value in records:
             self.producer.produce(self.topic, value, key, partition)
+        self.producer.produce(self.topic, b"", b"__fencepost_position", 0)
         self.producer.flush()
         if not commits:
             self.producer.abort_transaction()
@@ -172,6 +173,35 @@ def the_table_follows_the_topic(seed):
             history.close()
 
 
+def a_topic_without_statistics_costs_linear_work() -> None:
+    """Counts the index entries that PostgreSQL reads, while only another topic is analyzed."""
+    keys, step = 2000, 100
+    with (
+        ClusterProcess(FENCEPOST) as cluster,
+        psycopg.connect("dbname=postgres", autocommit=True) as database,
+    ):
+        database.execute("""ALTER TABLE state SET (autovacuum_enabled = false);
+            INSERT INTO state SELECT 'other', 0, int4send(i), '', i FROM generate_series(1, 50000) i;
+            ANALYZE state""")
+        reads = "SELECT sum(idx_tup_read) FROM pg_stat_user_indexes WHERE relname = 'state'"
+        before = database.execute(reads).fetchone()[0]
+        history = History(-1, cluster.bootstrap, database)
+        try:
+            for first in range(0, keys, step):
+                values = [((0, b"%d" % it), b"v") for it in range(first, first + step)]
+                history.write([*values, ((0, b"%d" % (first - 1)), None)])
+                newest = functools.partial(database.execute, "SELECT FROM state WHERE key = %s", [b"%d" % first])
+                wait_until(lambda query=newest: query().rowcount > 0, "a row is missing")
+        finally:
+            history.close()
+        # A backend reports its statistics when it ends.
+        backends = "SELECT FROM pg_stat_activity WHERE backend_type = 'client backend'"
+        wait_until(lambda: database.execute(backends).rowcount == 1, "a copier is still connected")
+        count = database.execute(reads).fetchone()[0] - before
+        assert 0 < count < 2 * keys, count
+        history.compare()
+
+
 def check(program, *options):
     command = [FENCEPOST, "check", "--json", "--quiet", "--input=in:2:compact", "--hold=12s"]
     command += ["--setup=createdb --template=audited {run}", "--teardown=dropdb --force {run}"]
@@ -215,7 +245,8 @@ def main():
         sys.exit(77)
     seeds = [int(os.environ["SEED"]) + it for it in range(int(os.environ.get("HISTORIES", "3")))]
     named = [(f"history {it}", functools.partial(the_table_follows_the_topic, it)) for it in seeds]
-    named += [(it.__name__, it) for it in (check_passes_the_copier, check_fails_it_without_the_compare_and_set)]
+    checks = check_passes_the_copier, check_fails_it_without_the_compare_and_set
+    named += [(it.__name__, it) for it in (a_topic_without_statistics_costs_linear_work, *checks)]
     with postgres.server() as environment:
         os.environ.update(environment)
         a_missing_topic_is_an_error()  # It also creates the tables.
