@@ -41,12 +41,15 @@ def transactional(draw, mistake, writes, has_state):
         flush[-1:] = [ABORT, "rollback", "rewind"]
     worker = {"on_start": start, "on_assigned": assigned}
     reaction = {"no rollback": [ABORT, "rewind"], "no rewind": [ABORT, "rollback"], "redoes a commit": [init, "rollback", "rewind"]}
-    worker["on_timeout"] = reaction.get(mistake, draw.choice(["retry", "retry", "restart"]))
+    start_over = [init, *[RECOVER] * has_state, {"seek": "committed"}]
+    worker["on_timeout"] = reaction.get(mistake, draw.choice(["retry", "restart", start_over]))
+    if mistake == "commits after an abort":
+        worker["on_timeout"] = [ABORT, PLAIN_COMMIT]
     return worker, ["fold"] * has_state, flush
 
 
 def snapshots(draw, mistake):
-    writes = [{"snapshot": "state-$partition"}, *[{"transform": "out-$partition"}] * draw.randint(0, 1)]
+    writes = [{"snapshot": "state-$partition"}, *draw.sample([{"transform": "out-$partition"}, {"snapshot": "backup-$partition"}], draw.randint(0, 1))]
     return transactional(draw, mistake, writes, has_state=True)
 
 
@@ -54,11 +57,17 @@ def relay(draw, mistake):
     return transactional(draw, mistake, [{"transform": "out-$partition"}], has_state=False)
 
 
+def at_least_once(draw, mistake):
+    reaction = "ignore" if mistake else draw.choice(["retry", "restart", "rewind"])
+    return {"on_timeout": reaction}, [], [{"transform": "out-$partition"}, PLAIN_COMMIT]
+
+
 def table(draw, mistake):
     seeks = mistake == "no seek" or (mistake in ("", "unguarded") and draw.random() < 0.5)
     store = {"table": "db-$partition", "compare_and_set": mistake != "unguarded", "with_offset": seeks}
-    flush = [{"store": store}, *[PLAIN_COMMIT] * (not seeks)]
-    if mistake == "offset first":
+    flush = [{"store": store}, *[PLAIN_COMMIT] * (not seeks or (not mistake and draw.random() < 0.5))]
+    # A worker that seeks to its own offset may tell the group anything.
+    if mistake == "offset first" or seeks:
         flush.reverse()
     load, fold = {"load": "db-$partition"}, {"fold": "apply" if seeks or mistake == "no skip" else "skip"}
     if seeks or mistake == "loads too early":
@@ -79,6 +88,8 @@ MISTAKES = [
     (relay, "unstable offsets", "stalls"),
     (relay, "redoes a commit", "lost_replies"),
     (relay, "no rewind", "held"),
+    (relay, "commits after an abort", "lost_replies"),
+    (at_least_once, "ignores a timeout", "held"),
     (table, "unguarded", "held"),
     (table, "unguarded", "stalls"),
     (table, "offset first", "actor_crashes"),
@@ -86,7 +97,7 @@ MISTAKES = [
     (table, "loads too early", "stalls"),
     (table, "no seek", "stops"),
 ]
-KINDS = MISTAKES + [(family, "", fault) for family in (snapshots, relay, table) for fault in FAULTS]
+KINDS = MISTAKES + [(family, "", fault) for family in (snapshots, relay, at_least_once, table) for fault in FAULTS]
 
 
 def scenario(draw, family, mistake, fault, is_small):
@@ -100,11 +111,12 @@ def scenario(draw, family, mistake, fault, is_small):
         worker["on_revoked"] = flush[split:]
     is_alone = fault == "crashes" or (partitions == 2 and draw.random() < 0.7)
     worker |= {"instances": 1 if is_alone else 2, "join": {"group": "g", "topics": "in", **draw.choice(JOINS)}}
-    second = draw.choice(["a=1", "a=2"] if mistake else ["a=1", "a=2", "b=x", "a"])
-    steps = [{"S.produce": {"to": "in-0", "records": ["a=1"]}}, {"S.produce": {"to": f"in-{partitions - 1}", "records": [second]}}]
+    key = draw.choice(["a", "dXNlcg==", "Zoë, 7@x"])
+    second_key, value = draw.choice([(key, 1), (key, 2), *[("b", "x=y"), (key, None)] * (not mistake)])
+    steps = [{"S.produce": {"to": "in-0", "key": key, "value": 1}}, {"S.produce": {"to": f"in-{partitions - 1}", "key": second_key, "value": value}}]
     if not mistake and (is_small or fault == "crashes"):
         steps.pop()
-    topics = {name: {"partitions": partitions} for name in ("in", "out", "state")}
+    topics = {name: {"partitions": partitions} for name in ("in", "out", "state", "backup")}
     topics["state"]["cleanup.policy"] = "compact"
     return {
         "title": f"{family.__name__}, {mistake or 'correct'}",
@@ -112,6 +124,7 @@ def scenario(draw, family, mistake, fault, is_small):
         "features": {"transaction.version": 2 if fault.startswith("held") else draw.choice([1, 2])},
         "topics": topics,
         "tables": ["db"],
+        "except": ["each_input_is_output_once"] * (family is at_least_once),
         "workers": {"W": worker},
         "explore": {fault: ["71s"] if fault == "clock" else 1},
         "steps": steps,

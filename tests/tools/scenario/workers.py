@@ -77,6 +77,18 @@ def a_worker_without_input_is_not_checked():
     assert "all properties hold" not in text and re.search("not reached.*W.snapshot", text), text
 
 
+def progress_alone_is_no_pass():
+    text = output("explore", re.sub(r" *- (fold|snapshot):.*\n", "", ALONE), "--strict", code=1)
+    assert "all properties hold" not in text and "not checked" in text, text
+
+
+def an_offset_is_committed_again_after_its_transaction_was_aborted():
+    batching = ALONE.replace("      - end_txn", "    on_timer:\n      - end_txn") + "explore: {stops: 1}"
+    output("explore", batching, "--strict")
+    wrong = with_key(batching, "on_revoked: [end_txn: abort, offset_commit: {offsets: consumed}]")
+    assert "the next owner loses" in output("explore", wrong, code=1)
+
+
 def a_search_stops_at_its_memory_limit():
     text = output("explore", SOUND, "--max-memory=1", code=1)
     assert "--max-memory 1 MiB" in text and "stopped after" in text and "hold" not in text, text
@@ -109,6 +121,7 @@ def each_mistake_gets_one_error_that_says_what_to_write():
         (SOUND.replace("- fold:", "- consume: in-0"), "first step of its 'loop'"),
         (SOUND.replace("- fold:", "- fold\n        when: first"), "write fold:"),
         (SOUND.replace("sum-$partition", "sum-$p"), "there is no $p"),
+        (SOUND.replace("snapshot: state-$partition", "snapshot: state-1").replace("state: {", "state: {partitions: 2, "), "write state-$partition"),
         (with_key(SOUND, "on_revoke: []"), "did you mean on_revoked"),
         (SOUND + "  - W1.crash:\n", "W1.turn: crash"),
     ]:

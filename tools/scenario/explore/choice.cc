@@ -29,6 +29,7 @@ bool is_fault(ChoiceKind kind) {
     case ChoiceKind::barrier:
     case ChoiceKind::restart:
     case ChoiceKind::release:
+    case ChoiceKind::lose_request:
       return false;
     case ChoiceKind::hold:
     case ChoiceKind::hold_markers:

@@ -18,6 +18,7 @@ enum class ChoiceKind {
   step,          // the next step of an actor
   barrier,       // what stands alone in the file
   release,       // a request that is held arrives
+  lose_request,  // a worker's request that is held never arrives
   hold,          // the next step of an actor; its request is held, and the actor goes on
   hold_markers,  // the next step of an actor; the markers that follow from it are held
   lose_reply,    // the next step of an actor; its answer is lost

@@ -247,6 +247,8 @@ std::string taken_text(const Program& program, const Execution& execution, const
   const Choice& choice = taken.choice;
   if (choice.index >= first_turn_index) return worker_turn_text(execution, taken);
   switch (choice.kind) {
+    case ChoiceKind::lose_request:
+      return "  # The request held as " + taken.hold + " never arrives.\n";
     case ChoiceKind::stall:
     case ChoiceKind::stop:
       break;
@@ -314,6 +316,8 @@ std::vector<std::string> schedule_lines(const Program& program, const Execution&
     if (taken.step != nullptr && taken.step->as)
       line += taken.answer ? "  ends" : "  waits for the other members";
     if (choice.kind == ChoiceKind::release) line = "the message held as " + taken.hold + " arrives";
+    if (choice.kind == ChoiceKind::lose_request)
+      line = "the request held as " + taken.hold + " is lost";
     if (choice.kind == ChoiceKind::restart)
       line = "broker " + std::to_string(choice.index) + " restarts";
     if (choice.kind == ChoiceKind::clock) line = duration_text(taken.passed) + " pass";

@@ -183,6 +183,7 @@ void Execution::take_scripted(const Choice& choice, Taken& taken) {
       restart(choice.index);
       break;
     case ChoiceKind::release:
+    case ChoiceKind::lose_request:
       release(index, taken);
       break;
     case ChoiceKind::clock:
@@ -348,6 +349,7 @@ void Execution::release(std::size_t index, Taken& taken) {
   taken.step = held.step;
   if (held.run == nullptr) {
     workers_.note_release(held.name);
+    if (taken.choice.kind == ChoiceKind::lose_request) return;
     if (stepper_.is_late(held.name))
       stepper_.release(held.name);
     else

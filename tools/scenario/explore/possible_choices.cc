@@ -69,6 +69,8 @@ std::vector<Choice> Execution::choices() const {
   if (is_barrier_next()) add(ChoiceKind::barrier, 0);
   const bool is_over = list.size() == restarts && held_.empty() && workers_.empty();
   for (std::size_t i = 0; i < held_.size(); ++i) add(ChoiceKind::release, i);
+  for (std::size_t i = 0; i < held_.size(); ++i)
+    if (stepper_.is_late(held_[i].name)) add(ChoiceKind::lose_request, i);
   // A crash that nobody comes back from ends a schedule as well: finish() restarts the broker.
   if (is_over || used_.all >= limits_.all) return list;
   add_actor_faults(list);

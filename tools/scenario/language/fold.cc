@@ -42,6 +42,15 @@ std::optional<Folded> parse_folded(std::string_view text) {
   return folded;
 }
 
+std::optional<TopicPartition> state_store_of(const Step& step) {
+  const Verb verb = step.verb->id;
+  const std::vector<TopicPartition> named =
+      step.arguments.partitions(verb == Verb::snapshot  ? "to"
+                                : verb == Verb::recover ? "from"
+                                                        : "table");
+  return named.empty() ? std::nullopt : std::optional(named.front());
+}
+
 KeyedState KeyedState::loaded_from(const std::map<std::string, std::string>& values) {
   KeyedState state;
   for (const auto& [key, value] : values)
@@ -58,7 +67,7 @@ void KeyedState::fold(const KeyValue& record, std::int64_t offset, Replayed repl
   const bool is_contained =
       offset < row.position || (!row.offsets.empty() && offset <= row.offsets.back());
   if (is_contained && replayed == Replayed::skip) return;
-  changed.insert(key);
+  changed[key].clear();
   row.position = offset + 1;
   if (is_contained && replayed == Replayed::rewrite) return;
   const auto [first, last] = std::equal_range(row.offsets.begin(), row.offsets.end(), offset);
@@ -72,14 +81,19 @@ void KeyedState::fold(const KeyValue& record, std::int64_t offset, Replayed repl
   }
 }
 
-std::vector<KeyValue> KeyedState::changes(bool keeps_deleted) const {
+std::vector<KeyValue> KeyedState::changes(const std::string& store, bool keeps_deleted) const {
   std::vector<KeyValue> records;
-  for (const std::string& key : changed) {
+  for (const auto& [key, stores] : changed) {
+    if (stores.contains(store)) continue;
     records.push_back({key, std::nullopt});
     if (keeps_deleted || !rows.at(key).offsets.empty())
       records.back().value = to_string(rows.at(key));
   }
   return records;
+}
+
+void KeyedState::note_written(const std::string& store) {
+  for (auto& [key, stores] : changed) stores.insert(store);
 }
 
 Node KeyedState::shown() const {

@@ -28,20 +28,26 @@ std::optional<Folded> parse_folded(std::string_view text);
 // The row of a table that holds the input offset, as "@6".
 inline constexpr const char* offset_row = "(offset)";
 
+// The partition or table from which the step loads state, or to which it writes state.
+std::optional<TopicPartition> state_store_of(const Step& step);
+
 // What `fold` does with a record below its key's position.
 enum class Replayed { apply, skip, rewrite };
 
 // The state of one input partition in an actor's memory.
 struct KeyedState {
   std::map<std::string, Folded> rows;
-  std::set<std::string> changed;  // since they were loaded or written
+  // The keys that a fold has changed, each with the topics and tables that have the change.
+  std::map<std::string, std::set<std::string>> changed;
   std::optional<std::int64_t> stored_offset;
 
   // Ignores values that no `fold` has made.
   static KeyedState loaded_from(const std::map<std::string, std::string>& values);
   void fold(const KeyValue& record, std::int64_t offset, Replayed replayed);
-  // The changed rows. A deleted key is a tombstone unless `keeps_deleted`.
-  [[nodiscard]] std::vector<KeyValue> changes(bool keeps_deleted) const;
+  // The changed rows that the topic or table lacks. A deleted key is a tombstone unless
+  // `keeps_deleted`.
+  [[nodiscard]] std::vector<KeyValue> changes(const std::string& store, bool keeps_deleted) const;
+  void note_written(const std::string& store);
   [[nodiscard]] Node shown() const;
 };
 

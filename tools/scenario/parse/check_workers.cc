@@ -1,6 +1,7 @@
 // What must fit within a worker, and between workers, tables and the script.
 #include <algorithm>
 
+#include "tools/scenario/language/fold.h"
 #include "tools/scenario/language/words.h"
 #include "tools/scenario/parse/parser_parts.h"
 
@@ -26,6 +27,9 @@ std::string misplacement(const Step& step) {
   if (step.verb->kind != VerbKind::control && step.verb->duty == Duty::none &&
       step.verb->effect != Effect::reads)
     return "a worker cannot use " + name + "; put it under 'steps'";
+  if (const auto store = state_store_of(step);
+      store && store->partition != step.in_worker->partition)
+    return "each input partition has its own state; write " + store->topic + "-$partition";
   if (verb == Verb::consume && step.arguments.has("start"))
     return "a worker keeps its position; use 'seek' instead of 'start'";
   for (const char* argument : {"producer_id", "producer_epoch", "base_sequence", "generation"})

@@ -264,6 +264,9 @@ void add_worker_properties(const Node& root, Scenario& scenario, Mistakes& mista
   }
   add(scenario.always, "each_input_is_output_once", Verb::transform);
   add(scenario.finally, "every_input_is_output", Verb::transform);
+  // Progress alone says nothing about the data, and this reports that it was not checked.
+  if (scenario.always.empty() && scenario.finally.size() == 1)
+    add(scenario.finally, "every_input_is_folded", Verb::consume);
   for (const std::string& it : left_out)
     if (!known.contains(it))
       mistakes.add(except->place, "no worker gets the property " + in_quotes(it) +

@@ -22,6 +22,13 @@ void FoldLedger::observe(const ClusterView& view) {
         committed_ = std::max(committed_, it.offset);
 }
 
+KeyValue FoldLedger::record_in(const std::string& text) const {
+  KeyValue record = parse_record(text);
+  for (const std::string& key : ambiguous_keys_)  // the longest match comes last
+    if (text.starts_with(key + "=")) record = {key, parse_record(text.substr(key.size())).value};
+  return record;
+}
+
 void FoldLedger::read_input(const minibroker::PartitionState& log) {
   if (input_cursor_.is_outdated(log)) {
     input_cursor_ = {};
@@ -35,7 +42,7 @@ void FoldLedger::read_input(const minibroker::PartitionState& log) {
       continue;
     std::int64_t offset = batch->base_offset;
     for (const std::string& text : batch->records) {
-      const KeyValue record = parse_record(text);
+      const KeyValue record = record_in(text);
       inputs_[record.key.value_or("null")][offset++] = record.value;
     }
   }
@@ -64,7 +71,7 @@ void FoldLedger::read_store(const minibroker::PartitionState& log, const Cluster
 }
 
 void FoldLedger::take_snapshot(const std::string& text, Stored& stored) const {
-  const KeyValue record = parse_record(text);
+  const KeyValue record = record_in(text);
   const std::string key = record.key.value_or("null");
   if (key == offset_row) stored.offset = snapshot_offset(text).value_or(0);
   std::optional<Folded> folded = parse_folded(record.value.value_or(""));

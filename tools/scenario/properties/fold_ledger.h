@@ -17,7 +17,9 @@ struct FoldSource {
 
 class FoldLedger {
  public:
-  explicit FoldLedger(FoldSource source) : source_(std::move(source)) {}
+  // A log shows a record as KEY=VALUE, so `ambiguous_keys` lists the keys that contain that sign.
+  FoldLedger(FoldSource source, std::set<std::string> ambiguous_keys)
+      : source_(std::move(source)), ambiguous_keys_(std::move(ambiguous_keys)) {}
 
   void observe(const ClusterView& view);
 
@@ -47,6 +49,7 @@ class FoldLedger {
   };
 
   [[nodiscard]] const Stored& latest() const { return unstable_ ? *unstable_ : stable_; }
+  [[nodiscard]] KeyValue record_in(const std::string& text) const;
   void read_input(const minibroker::PartitionState& log);
   void read_store(const minibroker::PartitionState& log, const ClusterView& view);
   void take_snapshot(const std::string& text, Stored& stored) const;
@@ -57,6 +60,7 @@ class FoldLedger {
   [[nodiscard]] std::string input_text(const std::string& key, std::int64_t offset) const;
 
   FoldSource source_;
+  std::set<std::string> ambiguous_keys_;
   DecisionCursor input_cursor_;
   LogCursor store_cursor_;
   std::map<std::string, Inputs> inputs_;

@@ -1,6 +1,7 @@
 // Safety: each committed snapshot is the fold of a prefix of its input, that prefix never shrinks,
 // and the committed offset is never ahead of it. Progress: in the end, the prefix is the whole
 // input.
+#include "tools/scenario/language/records.h"
 #include "tools/scenario/properties/fold_ledger.h"
 
 namespace fencepost::scenario {
@@ -11,6 +12,7 @@ namespace {
 std::set<FoldSource> fold_sources(const StepFacts& facts) {
   std::map<std::string, std::string> groups;
   std::map<std::pair<std::string, int>, FoldSource> consumed;
+  std::set<std::string> seekers;  // they never start from the group's offset
   std::set<FoldSource> sources;
   for (const Step& step : facts.scenario.steps) {
     if (!step.runs_in(facts.variant)) continue;
@@ -19,15 +21,26 @@ std::set<FoldSource> fold_sources(const StepFacts& facts) {
     if (verb == Verb::consume)
       for (const TopicPartition& it : step.arguments.partitions("from"))
         consumed[{step.actor, it.partition}] = {it, {}, groups[step.actor]};
-    if (verb != Verb::snapshot && verb != Verb::store) continue;
-    for (const TopicPartition& it :
-         step.arguments.partitions(verb == Verb::store ? "table" : "to")) {
-      const auto at =
-          consumed.find({step.actor, step.in_worker ? step.in_worker->partition : it.partition});
-      if (at != consumed.end()) sources.insert({at->second.input, it, at->second.group});
-    }
+    if (verb == Verb::seek && step.in_worker->callback == Callback::on_assigned &&
+        step.in_worker->when == WorkerPlace::When::always &&
+        step.arguments.text("to") != "committed")
+      seekers.insert(step.actor);
+    const std::optional<TopicPartition> store = state_store_of(step);
+    if (!store || step.verb->duty != Duty::write) continue;
+    if (const auto at = consumed.find({step.actor, store->partition}); at != consumed.end())
+      sources.insert(
+          {at->second.input, *store, seekers.contains(step.actor) ? "" : at->second.group});
   }
   return sources;
+}
+
+std::set<std::string> keys_with_equals_sign(const Scenario& scenario) {
+  std::set<std::string> keys;
+  for (const Step& step : scenario.steps)
+    if (step.verb->id == Verb::produce)
+      for (const KeyValue& it : literal_records(step))
+        if (it.key && it.key->find('=') != std::string::npos) keys.insert(*it.key);
+  return keys;
 }
 
 class FoldProperty : public PropertyOf<FoldProperty> {
@@ -36,7 +49,8 @@ class FoldProperty : public PropertyOf<FoldProperty> {
 
   void observe(const StepFacts& facts) override {
     if (!std::exchange(has_sources_, true))
-      for (const FoldSource& it : fold_sources(facts)) ledgers_.emplace_back(it);
+      for (const FoldSource& it : fold_sources(facts))
+        ledgers_.emplace_back(it, keys_with_equals_sign(facts.scenario));
     has_run_out_ = facts.deeds.have_scripts_run_out;
     for (FoldLedger& it : ledgers_) it.observe(facts.cluster);
   }

@@ -2,6 +2,8 @@
 // flight, look at the cluster, report.
 #include "tools/scenario/run/engine.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <deque>
 
@@ -154,7 +156,7 @@ class VariantRun {
   void report_loose_ends() {
     for (const auto& [name, run] : stepper_.waiting())
       if (run->step->as)
-        report_.failure("no step awaits '" + name + "'; add: await: " + name,
+        report_.failure(fmt::format("no step awaits '{0}'; add: await: {0}", name),
                         run->step->place.line);
     for (const Step* step : unchecked_)
       if (!step->as || !stepper_.waiting().contains(*step->as))

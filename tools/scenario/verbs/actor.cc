@@ -169,8 +169,7 @@ OffsetMap offsets_to_commit(const Step& step, const Actor& actor) {
 bool has_nothing_to_send(const Step& step, const Actor& actor) {
   const Verb verb = step.verb->id;
   if (verb == Verb::store) return table_write(step, actor).rows.empty();
-  if (verb == Verb::snapshot)
-    return actor.state_of(step.arguments.partitions("to").front().partition).changed.empty();
+  if (verb == Verb::snapshot) return snapshot_records(step, actor).empty();
   if (verb == Verb::end_txn && step.in_worker) return !actor.is_in_transaction();
   if (step.arguments.text("offsets")) return offsets_to_commit(step, actor).empty();
   if (actor.consumed && !actor.consumed->records.empty()) return false;

@@ -169,8 +169,9 @@ std::span<const VerbAction> admin_actions();
 std::span<const VerbAction> processor_actions();
 std::span<const VerbAction> operator_actions();
 std::span<const VerbAction> state_actions();
-// What a `store` step writes now.
+// What a `store` or `snapshot` step writes now.
 TableWrite table_write(const Step& step, const Actor& actor);
+std::vector<KeyValue> snapshot_records(const Step& step, const Actor& actor);
 void kill_processor(Actor& actor);
 // The verb `request`.
 asio::awaitable<void> send_any_request(StepRun& run);

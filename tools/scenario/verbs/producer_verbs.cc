@@ -129,8 +129,7 @@ NewRecord record_of(const StepRun& run, const KeyValue& it) {
 }
 
 std::vector<KeyValue> written_records(const StepRun& run) {
-  if (run.step->verb->id == Verb::snapshot)
-    return run.actor->state_of(run.arguments().partitions("to").front().partition).changes(false);
+  if (run.step->verb->id == Verb::snapshot) return snapshot_records(*run.step, *run.actor);
   if (run.step->verb->id == Verb::transform) {
     std::vector<KeyValue> outputs = run.actor->consumed->records;
     for (KeyValue& it : outputs)
@@ -186,7 +185,8 @@ asio::awaitable<void> produce(StepRun& run) {
   const auto response = co_await attempt<ProduceResponse>(run, call);
   if (run.step->in_worker) run.actor->instance.sequence = sequence;
   if (run.answer.outcome != "NONE") co_return;
-  if (run.step->verb->id == Verb::snapshot) run.actor->states[partition.partition].changed.clear();
+  if (run.step->verb->id == Verb::snapshot)
+    run.actor->states[partition.partition].note_written(state_store_of(*run.step)->topic);
   std::int64_t offset = -1;
   for (const auto& topic : response->responses)
     for (const auto& it : topic.partition_responses) offset = it.base_offset;

@@ -39,7 +39,7 @@ asio::awaitable<void> store_rows(StepRun& run) {
   } else if (row) {
     run.answer = {"CONFLICT", "the table has the newer row " + *row, {}};
   } else {
-    run.actor->states[write.table.partition].changed.clear();
+    run.actor->states[write.table.partition].note_written(write.table.topic);
     run.answer.detail = "the table has " +
                         to_string(KeyedState::loaded_from(run.tables->rows(write.table)).shown());
   }
@@ -48,12 +48,18 @@ asio::awaitable<void> store_rows(StepRun& run) {
 
 }  // namespace
 
+std::vector<KeyValue> snapshot_records(const Step& step, const Actor& actor) {
+  const TopicPartition store = *state_store_of(step);
+  return actor.state_of(store.partition).changes(store.topic, false);
+}
+
 TableWrite table_write(const Step& step, const Actor& actor) {
   const TopicPartition table = step.arguments.partitions("table").front();
   const KeyedState& state = actor.state_of(table.partition);
-  TableWrite write{table, state.changes(step.arguments.text("deletes") != "remove_row")};
-  for (const std::string& key : state.changed)
-    write.positions_max[key] = state.rows.at(key).position;
+  TableWrite write{table,
+                   state.changes(table.topic, step.arguments.text("deletes") != "remove_row")};
+  for (const KeyValue& it : write.rows)
+    write.positions_max[*it.key] = state.rows.at(*it.key).position;
   if (actor.consumed && step.arguments.boolean("with_offset").value_or(false))
     for (const auto& [partition, offset] : actor.consumed->next_offsets) {
       write.rows.push_back({offset_row, "@" + std::to_string(offset)});

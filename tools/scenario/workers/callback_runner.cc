@@ -83,7 +83,7 @@ void CallbackRunner::enter(const AgendaItem& item) {
       actor_.consumed.emplace(progress.batch.records.empty() ? progress.buffer : progress.batch);
   consumed.partition = {program_.worker.input, item.partition};
   consumed.next_offsets.clear();
-  if (progress.uncommitted) consumed.next_offsets[consumed.partition] = *progress.uncommitted;
+  if (progress.consumed_end) consumed.next_offsets[consumed.partition] = *progress.consumed_end;
 }
 
 bool CallbackRunner::is_skipped(const AgendaItem& item) {
@@ -177,14 +177,9 @@ void CallbackRunner::take_success(const AgendaItem& item) {
   pop();
   if (verb == Verb::consume) take_batch(flow(item.partition));
   if (verb == Verb::init_producer_id) instance_.sequence_in_doubt.reset();
-  const auto commits_consumed = [&item](const AgendaItem& it) {
-    return it.step != nullptr && it.partition == item.partition &&
-           (it.step->arguments.text("offsets") ||
-            it.step->arguments.boolean("with_offset").value_or(false));
-  };
-  if (commits_consumed(item) && step.arguments.text("offsets") != "previous" &&
-      std::ranges::none_of(instance_.agenda, commits_consumed))
-    flow(item.partition).progress.uncommitted.reset();
+  if (verb == Verb::snapshot || verb == Verb::store)
+    std::erase_if(actor_.states[item.partition].changed,
+                  [this](const auto& it) { return it.second == program_.stores; });
   if (verb == Verb::end_txn && step.arguments.text("result") != "abort" &&
       !is_reaction(item.callback))
     save_progress();
@@ -196,7 +191,7 @@ void CallbackRunner::take_batch(PartitionFlow& it) {
   if (progress.position != batch.start)
     it.saved_progress.position = progress.position = batch.start;
   if (batch.records.empty()) return drop_steps();
-  progress.position = progress.uncommitted = batch.offsets.back() + 1;
+  progress.position = progress.consumed_end = batch.offsets.back() + 1;
   progress.batch = batch;
   if (program_.steps(Callback::on_timer).empty()) return;
   for (std::size_t i = 0; i < batch.records.size(); ++i) {
@@ -234,9 +229,23 @@ void CallbackRunner::react(const AgendaItem& item, const std::string& outcome) {
     drop_steps();
     pop();
   }
-  const std::vector<AgendaItem> rest = std::exchange(instance_.agenda, {});
-  schedule(reaction, {item.partition});
-  instance_.agenda.insert(instance_.agenda.end(), rest.begin(), rest.end());
+  schedule_reaction(reaction, item.partition);
+}
+
+// All partitions of the producer have lost their transaction, so they all reload and seek.
+void CallbackRunner::schedule_reaction(Callback reaction, int failed) {
+  std::vector<AgendaItem> items;
+  for (const Step* step : program_.steps(reaction)) {
+    const int partition = step->in_worker->partition;
+    const Verb verb = step->verb->id;
+    const bool is_affected =
+        flow(partition).is_owned && program_.producer_of(partition) == program_.producer_of(failed);
+    if (partition == failed ||
+        (is_affected && (verb == Verb::seek || verb == Verb::recover || verb == Verb::load)))
+      items.push_back({step, reaction, partition});
+  }
+  items.push_back({nullptr, reaction, failed});
+  instance_.agenda.insert(instance_.agenda.begin(), items.begin(), items.end());
 }
 
 // Drops the remaining steps of the running callback.
@@ -255,6 +264,9 @@ void CallbackRunner::end_callback(const AgendaItem& item) {
   if (!item.is_cut_short && program_.has_conditions)
     it.has_run.set(static_cast<std::size_t>(item.callback));
   if (!item.is_cut_short && item.callback == Callback::on_timer) it.progress.buffer = {};
+  // States that differ only in an offset that no step can send count as one.
+  if (it.progress.buffer.records.empty() && !program_.commits_without_records)
+    it.progress.consumed_end.reset();
   if (item.callback >= Callback::on_revoked) release(item.partition);
   save_progress();
 }

@@ -43,6 +43,7 @@ class CallbackRunner {
   void take_success(const AgendaItem& item);
   void take_batch(PartitionFlow& it);
   void react(const AgendaItem& item, const std::string& outcome);
+  void schedule_reaction(Callback reaction, int failed);
   void drop_steps();
   void end_callback(const AgendaItem& item);
   void release(int partition);

@@ -14,6 +14,11 @@ InstanceProgram::InstanceProgram(const Scenario& scenario, const Variant& varian
     callbacks.at(static_cast<std::size_t>(step.in_worker->callback)).push_back(&step);
     has_conditions |= step.in_worker->when != WorkerPlace::When::always;
     captures_generation |= step.arguments.text("member") == "assigned";
+    const Callback callback = step.in_worker->callback;
+    commits_without_records |= callback != Callback::loop && callback != Callback::on_timer &&
+                               (step.arguments.has("offsets") || step.arguments.has("with_offset"));
+    if (const auto store = state_store_of(step); store && step.verb->duty == Duty::write)
+      stores.insert(store->topic);
   }
 }
 

@@ -41,14 +41,16 @@ struct InstanceProgram {
   std::array<std::vector<const Step*>, callback_names.size() + 1> callbacks;
   bool has_conditions = false;  // a step has `when`
   bool captures_generation = false;
+  bool commits_without_records = false;  // it sends offsets outside its loop and its timer
+  std::set<std::string> stores;          // the topics and tables to which it writes its state
 };
 
 // How far an instance has read a partition.
 struct ReadProgress {
-  std::optional<std::int64_t> position;     // nothing: the committed offset has to be fetched
-  std::optional<std::int64_t> uncommitted;  // what `offsets: consumed` would commit
-  Consumed batch;                           // of the current round of the loop
-  Consumed buffer;                          // since on_timer last ran
+  std::optional<std::int64_t> position;      // nothing: the committed offset has to be fetched
+  std::optional<std::int64_t> consumed_end;  // what `offsets: consumed` would commit
+  Consumed batch;                            // of the current round of the loop
+  Consumed buffer;                           // since on_timer last ran
 };
 
 // The work on one partition.

@@ -26,7 +26,7 @@ void add_unordered(Digest& digest, std::vector<std::int64_t> numbers) {
 
 void add_read_progress(Digest& digest, const ReadProgress& progress) {
   digest.add(progress.position.value_or(-2));
-  digest.add(progress.uncommitted.value_or(-2));
+  digest.add(progress.consumed_end.value_or(-2));
   add_list(digest, progress.batch.offsets);
   add_list(digest, progress.buffer.offsets);
 }
@@ -38,6 +38,8 @@ void add_state(Digest& digest, const KeyedState& state) {
     digest.add(key);
     digest.add(row.position * 2 + (state.changed.contains(key) ? 1 : 0));
     add_list(digest, row.offsets);
+    if (const auto it = state.changed.find(key); it != state.changed.end())
+      for (const std::string& store : it->second) digest.add(store);
   }
   if (state.stored_offset) digest.add(*state.stored_offset);
 }
@@ -202,7 +204,7 @@ void StateKey::add_log(Digest& digest, const minibroker::PartitionState& log) {
     if (batch.state == minibroker::BatchState::aborted && !rules_.reads_aborted) continue;
     for (const std::string_view record : batch.records) {
       if (is_store && is_committed_data(batch) && batch.last_offset < log.last_stable_offset) {
-        last_values[record.substr(0, record.find('='))] = record;
+        last_values[record.substr(0, record.rfind('='))] = record;
       } else if (++copies[{batch.state, record}] <= rules_.copies_max) {
         digest.add(record);
         digest.add(batch.state == minibroker::BatchState::open
