@@ -143,6 +143,7 @@ void Driver::judge_standstill(const std::string& failure) {
   const int blocker = operator_.incident_partition();
   for (StateChecker& it : checkers_) {
     const bool is_stalled =
+        !fleet_.sink().is_failing(it.partition()) &&  // lag_of() judges that planned stall
         std::ranges::count(fleet_.status_of(it.partition()), fencing::PartitionPhase::stalled,
                            &fencing::PartitionStatus::phase) > 0;
     if (blocker >= 0 ? it.partition() != blocker : !is_stalled && lag_of(it).empty()) continue;
