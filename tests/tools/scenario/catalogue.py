@@ -38,17 +38,23 @@ def listed_verdicts():
     return verdicts
 
 
-def gets_its_verdict(file, variant, verdict, fencepost):
-    command = [fencepost, "explore", ROOT / f"scenarios/designs/{file}.yaml", "--variant", variant, "--strict", "--json"]
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
+def explore(fencepost, text, variant):
+    command = [fencepost, "explore", "-", "--variant", variant, "--strict", "--json"]
+    done = subprocess.run(command, input=text, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
-    result = json.loads(done.stdout)
+    return json.loads(done.stdout)
+
+
+def gets_its_verdict(file, variant, verdict, fencepost):
+    text = (ROOT / f"scenarios/designs/{file}.yaml").read_text()
+    result = explore(fencepost, text, variant)
     if verdict in MESSAGES:
         assert re.search(MESSAGES[verdict], result["why"], re.DOTALL), result["why"]
     else:
         assert result["faults"] == (2 if verdict.startswith("Sound") else 1), result
         assert result["tried"]["actor_crashes"] and "unreached" not in result, result
-        assert result["waits_for_timeout"] == ("waits" in verdict), result
+        one_crash = explore(fencepost, re.sub(r"(stalls|lost_replies|held): 1", r"\1: 0", text), variant)
+        assert one_crash["waits_for_timeout"] == ("waits" in verdict), one_crash
 
 
 def main():
