@@ -134,6 +134,19 @@ def stops_a_search(student, _fencepost):
     student.sees(".c-bad", "Counterexample: newest_snapshot_survives")
 
 
+def refutes_a_worker(student, _fencepost):
+    student.visit("playground?example=course/your-worker")
+    student.choose("Explore")
+    student.sees(".c-bad", "at offset 0 of in-0 twice")
+    student.write(student.draft().replace("- fold:", "- fold: skip"))
+    student.choose("Explore")
+    student.sees(".c-bad", "is stale")
+    student.choose("Step through this schedule")
+    student.sees(".c-viewer", "Step 1 of")
+    student.click(".c-viewer li:last-child > [data-key^=step]")
+    student.sees(".c-viewer", "in-0 at 2: {a: 3(0-1)@2}")
+
+
 def buttons_are_in_place_when_a_page_opens(student, _fencepost):
     """A click in the first frame must not miss."""
     student.visit("introduction")
@@ -166,6 +179,7 @@ JOURNEYS = [
     repairs,
     edits_and_shares,
     stops_a_search,
+    refutes_a_worker,
     markdown_runs_no_html_and_no_script,
     buttons_are_in_place_when_a_page_opens,
 ]
