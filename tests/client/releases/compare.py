@@ -1,8 +1,7 @@
 """Runs generated transaction loops with today's library and with released ones.
 
-Wherever a release commits every record once, today's library must. The exception is a loop that calls abort() after a
-filtered batch. A loop whose batch has failed makes the same calls, and a release that lets the first go on loses the
-records of the second. So it may stand still, if it loses nothing, duplicates nothing and gets a warning.
+Wherever a release commits every record once, today's library must. The exception is a loop whose calls the releases
+understand in opposite ways: it may stand still, if it loses nothing, duplicates nothing and gets a warning.
 
 usage: compare.py BOOTSTRAP FIRST_SEED PROGRAMS DRIVER RELEASED_DRIVER...
 """
@@ -91,7 +90,7 @@ def verdict_of(today: Outcome, released: list[Outcome]) -> str:
     if not any(exact):
         return "never exact"
     is_safe = today.has_warned and not today.lost and not today.repeated
-    return "stopped with a warning" if today.design.is_ambiguous() and is_safe else "BROKEN"
+    return "stopped with a warning" if today.design.is_ambiguous() and not all(exact) and is_safe else "BROKEN"
 
 
 def compare(seed: int) -> str:
