@@ -43,7 +43,7 @@ constexpr const char* ignored_heading = R"(
 ## Without effect
 
 Whatever `check.crcs`, `partitioner.adaptive.partitioning.enable` and `ssl.protocol=TLSv1.2` say, the client checks every CRC, spreads
-records without a key evenly, and uses the newest version in `ssl.enabled.protocols`. Each codec has its default level, and every
+records without a key evenly, and uses the newest version in `ssl.enabled.protocols`. Every
 address of a name is tried. No role reads these settings:
 
 )";
