@@ -18,7 +18,7 @@ class BoundConsumer {
       : monitor_(std::move(monitor)), receiver_(&receiver) {}
 
   // For init(consumer). The events are of this call, and of the producer's last abort().
-  Failure bind(std::uint64_t event, std::uint64_t last_abort) const;
+  [[nodiscard]] Failure bind(std::uint64_t event, std::uint64_t last_abort) const;
   // The same for begin(consumer).
   Failure begin(std::uint64_t event, std::uint64_t last_abort);
   void end() { begin_event_ = between_transactions; }

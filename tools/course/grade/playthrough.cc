@@ -101,6 +101,7 @@ Move Playthrough::move_of(const Choice& choice) {
       return barrier_move(choice);
     case ChoiceKind::rebalance:
       return actor_move(choice, "rebalance", "others move while it waits");
+    case ChoiceKind::lose_request:
     case ChoiceKind::stall:
     case ChoiceKind::stop:
       break;
