@@ -201,6 +201,7 @@ class Explore {
       if (is_interrupted != 0) return;
       if (!command_.variants.empty() && std::ranges::count(command_.variants, variant.name) == 0)
         continue;
+      std::fflush(stdout);  // a progress line may go to the same log
       const auto began = std::chrono::steady_clock::now();
       const ExploreResult result = scenario::explore_variant(it, variant, options_);
       const double seconds = Seconds(std::chrono::steady_clock::now() - began).count();
