@@ -51,6 +51,7 @@ struct TakenOver {
   std::string offset_metadata = {};  // of that offset, or of the PositionCopy that stands in for it
   bool is_offset_behind = false;     // the snapshots hold input at or after the group's offset
   bool may_adopt = false;            // the group has an offset, and the adoption is unused
+  bool starts_over = false;  // the snapshots are for another input, of which nothing was folded
 };
 
 std::string transactional_id_of(const PartitionOwnerOptions& options);

@@ -81,6 +81,12 @@ std::optional<PositionCopy> usable_copy(const PartitionOwnerOptions& options,
   return copy;
 }
 
+// Such a stage has stored only watermarks.
+bool has_never_folded(const Recovery& recovery) {
+  const std::optional<PositionCopy> copy = PositionCopy::parse(recovery.position_copy);
+  return copy && parse_committed_state(copy->metadata).value_or(CommittedState()).is_unused;
+}
+
 // A position below the start of the log is returned as it is, so that the first Fetch reports the
 // deleted records to the policy on_data_loss.
 Task<InputPosition> resume_without_offset(client::ClusterClient& cluster,
@@ -117,6 +123,14 @@ Task<InputPosition> resume_position(client::ClusterClient& cluster,
                                     const client::FetchedOffset& committed, TakenOver& taken) {
   UnsafeCondition condition;
   condition.folded = folded_position(taken);
+  if (taken.starts_over) {
+    warn_of_risk(options,
+                 {EventCause::recreated_input,
+                  "topic " + options.input.topic +
+                      " has replaced an earlier input, of which nothing was folded into " +
+                      to_string(options.snapshots) + "; the partition starts as a new one"});
+    co_return co_await input_boundary(cluster, options, options.starts_at_end);
+  }
   // The leader epochs of a copy are unrelated to those of the original.
   if (taken.is_input_recreated && taken.may_adopt) co_return InputPosition(committed.offset);
   if (taken.is_input_recreated) {
@@ -274,6 +288,8 @@ Task<TakenOver> read_partition_state(client::ClusterClient& cluster,
     last_input = taken.recovery.newest_source->topic_id;
   if (last_input.is_zero()) last_input = options.last_input_id;
   taken.is_input_recreated = is_recreated(last_input, taken.topic_ids.input);
+  taken.starts_over = taken.is_input_recreated && committed->offset < 0 &&
+                      options.last_input_id.is_zero() && has_never_folded(taken.recovery);
   if (committed->offset >= 0) taken.offset_metadata = committed->metadata;
   Result<InputPosition> position = co_await resume_position(cluster, options, *committed, taken);
   if (!position) co_return position.error();

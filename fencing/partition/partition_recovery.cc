@@ -160,6 +160,7 @@ PartitionRecovery::Verdict PartitionRecovery::verify(const TakenOver& taken,
   const StateDigest& found = state_.table.digest();
   const bool has_offset = taken.committed_offset >= 0 || !taken.offset_metadata.empty();
   if (!has_offset && taken.recovery.records_read == 0 && found.keys == 0) return {Check::fresh};
+  if (taken.starts_over && state_.application_keys() == 0) return {Check::fresh};
   if (!is_transactional)
     return {Check::unverified, "this store keeps no checksum", EventCause::no_checksum};
   if (!has_offset)
@@ -304,6 +305,7 @@ void PartitionRecovery::adopt(const TakenOver& taken, const Verdict& verdict) {
       committed && (verdict.check == Check::verified ||
                     (verdict.check == Check::adopted && !taken.is_offset_behind));
   state_.time = has_own_time ? committed->time : state_.table.restored_time();
+  if (taken.starts_over) state_.time = {};
   const std::string_view upstream = state_.table.find(watermark_key).state.value_or("");
   state_.time.upstream = UpstreamTimes(options_.time.upstream_groups, upstream);
   state_.time.waiting = WaitingRange::parse(upstream);

@@ -221,6 +221,23 @@ TEST_CASE("A canary that has failed at its first record blocks nothing", "[deplo
   CHECK(world.is_healthy());
 }
 
+TEST_CASE("A stage that has stored only watermarks may return with another input", "[deployment]") {
+  RecordWorld world;
+  world.produce({"b=s9"});
+  REQUIRE(world.deploy(join_shape + std::string(" next@sales/1")) == "");
+  world.wait(15);
+  world.stop_all();
+  REQUIRE(world.deploy(join_shape) == "");
+  for (int start = 0; start < 2; ++start) {
+    world.stop_all();
+    REQUIRE(world.deploy(join_shape + std::string(" next<in/1")) == "");
+    world.wait(5);
+    CHECK(world.is_healthy());
+    CHECK(world.output() == Texts{"b=s9"});
+  }
+  CHECK(mentions(world.warnings, "starts as a new one"));
+}
+
 TEST_CASE("Under auto.offset.reset=latest, even an unused stage keeps its name", "[deployment]") {
   RecordWorld world;
   world.settings.emplace_back("auto.offset.reset=latest");
