@@ -8,6 +8,8 @@ if get_option('b_sanitize') == 'none'
     timeout: 400)
   test('prepare', find_program('prepare.py'), env: interop_environment, timeout: 120)
   test('scripts', find_program('scripts.py'), env: interop_environment, timeout: 240)
+  test('launchers', find_program('../real-kafka/launchers.py'), env: interop_environment,
+    timeout: 120)
   test('slices', find_program('../slices/checks.py'), env: interop_environment, timeout: 120)
   test('downloads', find_program('downloads.py'), env: interop_environment, timeout: 120)
   test('licences', find_program('licences.py'), args: [fencepost], env: interop_environment,
