@@ -114,6 +114,10 @@ int main(int argc, char** argv) {
   } catch (const CLI::ParseError& error) {
     exit_code = app.exit(error) == 0 ? exit_held : exit_wrong_input;
     if (exit_code == exit_wrong_input) show_examples(arguments);
+  } catch (const std::bad_alloc&) {
+    // Input within the limits can still be too large for a small container.
+    complain("fencepost: out of memory; check the size of the input\n");
+    exit_code = exit_wrong_input;
   } catch (const std::system_error&) {
     // So does fmt::print() end when the standard output takes no more.
     if (std::ferror(stdout) == 0) throw;

@@ -189,6 +189,18 @@ def version_names_the_release_and_the_commit(fencepost):
     assert re.fullmatch(re.escape(version) + commit + "\n", shown), shown
 
 
+def oversized_input_is_refused(fencepost):
+    commands = ["run $1", "explore $1", "run /dev/zero", "conform --bootstrap 127.0.0.1:1 --replay $1", "decode --file $1"]
+    commands += ["decode --batch < $1", "encode --api EndTxn --version 5 --request < $1", "decode --lines < $1"]
+    with tempfile.TemporaryDirectory() as folder:
+        file = Path(folder, "00000000000000000000.index")
+        file.touch()
+        os.truncate(file, 3 << 30)
+        for command in commands:
+            done = piped("sh", "-c", '"$0" ' + command.replace("$1", '"$1"'), fencepost, file)
+            assert done.returncode == 2 and "MiB" in done.stderr, (command, done)
+
+
 def demo_fits_one_screen(fencepost):
     shown = on_terminal(80, ROOT / "tools/demo", fencepost)
     assert len(shown.splitlines()) < 24 and not wide_lines(shown, 80), shown
@@ -209,6 +221,7 @@ if __name__ == "__main__":
             ("JSON is never wrapped", json_is_never_wrapped),
             ("NO_COLOR and a dumb terminal turn colours off", colours_can_be_turned_off),
             ("--version names the release and the commit", version_names_the_release_and_the_commit),
+            ("oversized input is refused with its limit", oversized_input_is_refused),
             ("the demo shows the corruption and its prevention on one screen", demo_fits_one_screen),
         ],
         os.path.abspath(sys.argv[1]),

@@ -41,7 +41,10 @@ struct DecodeCommand {
 };
 
 Result<SharedBytes> bytes_of(const DecodeCommand& command, const std::string& argument) {
-  const Result<std::string> text = wire::argument_or_stdin(argument);
+  // Batches and frames come in sequences, which may be as long as Kafka's largest segment.
+  const std::size_t mebibytes_max =
+      command.batch || command.frame ? 2048 : wire::input_mebibytes_max;
+  const Result<std::string> text = wire::argument_or_stdin(argument, mebibytes_max);
   if (!text) return text.error();
   const wire::Encoding encoding = command.is_base64 ? wire::Encoding::base64
                                   : command.is_raw  ? wire::Encoding::raw

@@ -7,6 +7,8 @@
 #include <vector>
 
 #include "protocol/json.h"
+#include "tools/cli/complain.h"
+#include "tools/cli/read_input.h"
 #include "tools/wire/input.h"
 #include "tools/wire/message_lookup.h"
 
@@ -120,6 +122,10 @@ bool answer_lines(int in, int out, std::string (*answer)(std::string_view line))
       answer_one(pending);
       pending.clear();
       text.remove_prefix(end + 1);
+    }
+    if (pending.size() + text.size() > input_mebibytes_max << 20) {
+      complain("a line of the input is longer than {} MiB\n", input_mebibytes_max);
+      return false;
     }
     pending += text;
     if (!write_all(out, answers)) return false;

@@ -12,6 +12,9 @@ namespace fencepost::tools {
 
 namespace {
 
+// Twice the parser's limit, which counts CRLF as one byte.
+constexpr std::size_t scenario_mebibytes_max = 8;
+
 // Pipes count as files.
 bool names_file(const std::string& name) {
   std::error_code ignored;
@@ -84,13 +87,13 @@ Result<std::vector<std::string>> with_folders_expanded(const std::vector<std::st
 
 Result<std::string> read_file_or_built_in(const std::string& name) {
   if (name == "-") return wire::argument_or_stdin(name);
-  if (names_file(name)) return wire::read_file(name);
+  if (names_file(name)) return wire::read_file(name, scenario_mebibytes_max);
   if (const BuiltInScenario* built_in = find_built_in(name)) {
     if (names_file(name + ".yaml"))
       complain("{0}: using the built-in scenario; name {0}.yaml to use the file\n", name);
     return std::string(built_in->text);
   }
-  Result<std::string> text = wire::read_file(name);
+  Result<std::string> text = wire::read_file(name, scenario_mebibytes_max);
   if (text) return text;
   Error error = text.error();
   error.text += built_in_hint(name);
