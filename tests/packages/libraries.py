@@ -117,7 +117,7 @@ def headers_are_complete(prefix):
     needed = re.findall(r"`(\S+\.h)`", (ROOT / "tools/packaging/README.md").read_text())
     assert "fencing/processor.h" in needed
     for header in folder.rglob("*.h"):
-        needed += re.findall(r'#include "(.*)"', header.read_text())
+        needed += [header.parent / it for it in re.findall(r'#include "(.*)"', header.read_text())]
     missing = [path for path in needed if not (folder / path).is_file()]
     assert not missing, missing
 
@@ -127,7 +127,19 @@ def released_include_paths_forward(prefix):
     moved = re.findall(r"^((?:client|minibroker)/.*)\t(.*)", table, re.MULTILINE)
     assert moved
     for old, new in moved:
-        assert f'#include "{new}"' in (prefix / "include/fencepost" / old).read_text()
+        assert f'#include "{"../" * old.count("/")}{new}"' in (prefix / "include/fencepost" / old).read_text()
+
+
+def users_headers_do_not_replace_ours(prefix):
+    folder = prefix / "include/fencepost"
+    names = [it.relative_to(folder) for it in folder.rglob("*.h")]
+    for name in names:
+        Path("own", name).parent.mkdir(parents=True, exist_ok=True)
+        Path("own", name).write_text("#error this header is the user's\n")
+    Path("own/all.cc").write_text("".join(f"#include <fencepost/{it}>\n" for it in names))
+    query = ["pkg-config", f"--define-variable=prefix={prefix}", "--cflags", "fencepost-simulation"]
+    flags = shlex.split(run(*query, env={"PKG_CONFIG_PATH": next(prefix.rglob("pkgconfig"))}))
+    run("c++", "-std=c++20", "-E", "-o", os.devnull, "-Iown", "own/all.cc", *flags)
 
 
 def check_macro_stays_the_users(prefix):
@@ -156,6 +168,7 @@ def main(build):
         checks = [cmake_builds, service_sums, pkg_config_is_complete, headers_are_complete]
         checks += [client_examples_run, client_manual_shows_the_examples, shared_client_keeps_to_itself]
         checks += [released_include_paths_forward, check_macro_stays_the_users, licence_is_installed]
+        checks += [users_headers_do_not_replace_ours]
         cases.run([(check.__name__, check) for check in checks], prefix)
 
 

@@ -76,7 +76,7 @@ foreach name, package : packages
   endforeach
   import('pkgconfig').generate(name: full_name, description: package['description'],
     libraries: ['-L${libdir}', '-l' + full_name, '-pthread'] + (is_shared ? ['-Wl,-rpath,${libdir}'] : []),
-    requires: required + modules, extra_cflags: flags, subdirs: 'fencepost')
+    requires: required + modules, extra_cflags: flags, subdirs: ['.', 'fencepost'])
 
   foreach file : ['config.cmake', 'config-version.cmake']
     configure_file(input: file + '.in', output: full_name + '-' + file,
