@@ -190,7 +190,8 @@ def version_names_the_release_and_the_commit(fencepost):
 
 
 def oversized_input_is_refused(fencepost):
-    commands = ["run $1", "explore $1", "run /dev/zero", "conform --bootstrap 127.0.0.1:1 --replay $1", "decode --file $1"]
+    cluster = ClusterProcess(fencepost)
+    commands = ["run $1", "explore $1", "run /dev/zero", f"conform --bootstrap {cluster.bootstrap} --replay $1", "decode --file $1"]
     commands += ["decode --batch < $1", "encode --api EndTxn --version 5 --request < $1", "decode --lines < $1"]
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder, "00000000000000000000.index")
@@ -199,6 +200,7 @@ def oversized_input_is_refused(fencepost):
         for command in commands:
             done = piped("sh", "-c", '"$0" ' + command.replace("$1", '"$1"'), fencepost, file)
             assert done.returncode == 2 and "MiB" in done.stderr, (command, done)
+    cluster.end()
 
 
 def demo_fits_one_screen(fencepost):
