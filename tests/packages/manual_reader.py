@@ -115,6 +115,9 @@ def manual_fits_a_phone(manual):
             assert reader.ask("""[...document.querySelectorAll('html, .content')]
                 .every(it => it.scrollWidth <= it.clientWidth)"""), page
             assert reader.ask("[...document.images].every(it => it.naturalWidth)"), page
+        reader.open((manual / "tools/check/README.html").as_uri())
+        assert reader.ask("""[...document.querySelectorAll('th')].find(it => it.textContent == 'Verdict')
+            .getBoundingClientRect().right <= innerWidth""")
 
 
 def manual_and_course_link_to_each_other(manual):
