@@ -1,5 +1,6 @@
 project('fencepost', 'cpp',
-  version: '0.4.0',
+  version: run_command('grep', 'software_version =', files('client/version.h'),
+    check: true).stdout().split('"')[1],
   license: 'Apache-2.0',
   meson_version: '>=1.0.1',
   default_options: ['cpp_std=c++20', 'buildtype=release', 'warning_level=3',

@@ -1,10 +1,10 @@
-// The version of Fencepost. A test requires that it equals the one in meson.build.
+// The version of Fencepost. meson.build and the packages read it from here.
 #pragma once
 
 #include <string_view>
 
 namespace fencepost::client {
 
-inline constexpr std::string_view software_version = "0.4.0";
+inline constexpr std::string_view software_version = "0.5.0";
 
 }  // namespace fencepost::client

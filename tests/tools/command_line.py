@@ -183,7 +183,7 @@ def colours_can_be_turned_off(fencepost):
 
 
 def version_names_the_release_and_the_commit(fencepost):
-    version = re.search(r"^  version: '(.*)'", (ROOT / "meson.build").read_text(), re.MULTILINE)[1]
+    version = re.search(r'software_version = "(.*)"', (ROOT / "client/version.h").read_text())[1]
     commit = r" \(commit [0-9a-f]{7,}(-dirty)?\)" if (ROOT / ".git").exists() else ""
     shown = piped(fencepost, "--version").stdout
     assert re.fullmatch(re.escape(version) + commit + "\n", shown), shown

@@ -5,7 +5,7 @@
 
 namespace fencepost::tools {
 
-// Returns "0.4.0 (commit 1a2b3c4)", or the version alone if the sources were not a Git checkout.
+// Returns "1.2.3 (commit 1a2b3c4)", or the version alone if the sources were not a Git checkout.
 // The commit ends with "-dirty" if tracked files were modified.
 // The program of `tools/demo --quick` adds ", unoptimized".
 std::string version_text();

@@ -11,7 +11,7 @@ from pathlib import Path
 from dependencies import FOR_BUILD, LIBRARIES, Dependency
 
 ROOT = Path(__file__).resolve().parents[2]
-VERSION: str = re.findall(r"\bversion: '(.*?)'", (ROOT / "meson.build").read_text())[0]
+VERSION: str = re.findall(r'software_version = "(.*)"', (ROOT / "client/version.h").read_text())[0]
 SUMMARY = "Kafka transaction client and deterministic Kafka test cluster"
 PORTABLE_TARGET = "tools/packaging/fencepost-portable"
 DEBIAN_LIBRARIES = sorted({it.debian for it in LIBRARIES})
