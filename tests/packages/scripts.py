@@ -166,7 +166,7 @@ def add_passing_ci_steps(root: Path) -> None:
     add_test(root, "library", f'echo "${{PWD##*/}}" >> "{root}/ran"', "suite: 'libraries'")
     steps = ["tools/layout", "tools/lint", "tools/demo", "tests/released/check", "tests/fuzz/run"]
     long_tests = ["differential", "releases", "single-writer", "mutants", "client-threads"]
-    long_tests += ["production-clusters"]
+    long_tests += ["production-clusters", "determinism"]
     for step in steps + [f"tests/long/{it}" for it in long_tests]:
         write_script(root / step, note)
     write_script(root / "program", "")
