@@ -71,6 +71,7 @@ class ScriptedRun {
     entry.process = process_;
     entry.slot = process_[0] == 'A' ? Slot::a : Slot::b;
     entry.is_sigterm = has("sigterm");
+    if (has("abandoned")) entry.abandoned_at = history_.front()->at;
     if (has("unsent") || has("unanswered")) entry.note_closed(has("unanswered"));
     if (has("fault")) faults_ = parse_faults(words_.back()).value();
     if (has("fault") || has("sigterm"))
@@ -220,6 +221,8 @@ const std::initializer_list<RuleExample> rule_examples = {
     {"unacknowledged-output", "lost", "fetch, [write refused|sigterm], commit"},
     {"offsets-before-effect", "lost row", "fetch, [commit, call unsent|call unsent, commit]"},
     {"gave-up", "lost row", "fetch, call unsent, call unsent, [|call, ]commit"},
+    {"gave-up", "lost row", "fetch, call refused, commit, call refused[ abandoned|]"},
+    {"set-aside", "lost row parked", "fetch, call refused, write parked, [|call refused, ]commit"},
     {"error-ignored", "lost row", "fetch, call refused, [|call, ]commit"},
     {"error-ignored", "wrong row stale", "fetch, call older refused, [|call older, ]commit"},
     {"effect-missing", "wrong row stale", "fetch, call older, [|call, ]sigterm, commit"},

@@ -110,5 +110,32 @@ TEST_CASE("a write is overwritten once a newer record of its key has been fed", 
   CHECK(count_until_key_recurs(WatchedSink::input()[0], 5, {{{"in", 0}, "3"}}) == 2);
 }
 
+TEST_CASE("a poisoned record has a later one in its partition, which does not hide it", "[check]") {
+  WatchedSink sink;
+  for (std::size_t fed = 4; fed <= 20; ++fed) {
+    const auto is_chosen = [&](bool may_overwrite, bool needs_follower) {
+      return sink.watch.record_to_poison(WatchedSink::call(3), fed, may_overwrite,
+                                         needs_follower) != nullptr;
+    };
+    CHECK(is_chosen(false, true) == (fed > 4));
+    CHECK(is_chosen(true, false) == (fed < 8));
+    CHECK(is_chosen(true, true) == (fed > 4 && fed < 7));
+  }
+  CHECK(sink.watch.record_to_poison(WatchedSink::call(-1), 20, false, false) == nullptr);
+}
+
+TEST_CASE("searches, reads and rare writes are no carriers of records", "[check]") {
+  WatchedSink sink;
+  sink.history = {WatchedSink::call(0, "POST-/rare")};
+  for (int record = 0; record < 20; ++record)
+    sink.history.insert(sink.history.end(),
+                        {WatchedSink::call(-1, "POST-/search"),
+                         WatchedSink::call(record, "GET-/rows"), WatchedSink::call(record)});
+  for (const SharedEntry& it : sink.history) it->dependency = "api";
+  sink.watch.read(sink.history);
+  CHECK((sink.watch.carriers() ==
+         std::map<std::string, std::size_t>{{"api", 1}, {"api/POST-/rows", 1}}));
+}
+
 }  // namespace
 }  // namespace fencepost::check

@@ -2,7 +2,7 @@
 test('check parts', executable('check_test', 'cause_test.cc', 'decide_test.cc',
   'dependency_test.cc', 'early_commits_test.cc',
   'java_options_test.cc', 'judge_test.cc', 'plan_test.cc', 'verdict_test.cc', 'wire_test.cc',
-  'postcondition_test.cc',
+  'postcondition_test.cc', 'record_faults_test.cc',
   cpp_args: '-DPOSTCONDITIONS_PAGE="@0@"'.format(meson.project_source_root() / 'tools/check/POSTCONDITIONS.md'),
   override_options: unoptimised, link_with: test_main, dependencies: [command_parts, catch2]),
   timeout: 120, suite: 'quick')

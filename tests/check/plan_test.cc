@@ -140,7 +140,7 @@ TEST_CASE("a quick check has the trials of a service only where they can matter"
   options.is_quick = true;
   options.only = {"busy*", "block-output*", "fail-leader*"};
   Profile profile = profile_sending({ApiKey::produce, ApiKey::join_group, ApiKey::end_txn});
-  CHECK(plan_trials(options, profile).empty());
+  CHECK((plan_trials(options, profile) == std::vector<Faults>{parse_faults("busy+join").value()}));
   profile.api_versions.erase(ApiKey::end_txn);
   CHECK(name_of(plan_trials(options, profile).at(1)) == "busy+join");
   profile.written_topics = profile.plainly_written_topics = {"out", "metrics"};
@@ -240,7 +240,9 @@ TEST_CASE("malformed and impossible faults are refused", "[check]") {
       "", "kil", "kill+", "kill:EndTxn", "kill:after:End", "kill:after:EndTxn@0", "timeout",
       "kill+burst", "kill+cold", "burst:after:Fetch", "error=ILLEGAL_GENERATION:before:Produce",
       "late-duplicate:after:EndTxn", "refuse=UNKNOWN_SERVER_ERROR:after:Produce",
-      "open-state:before:Fetch", "kill:before:File", "slow-kill:after:File");
+      "open-state:before:Fetch", "kill:before:File", "slow-kill:after:File",
+      "slow-kill:before:File/0", "slow-kill:before:File/rows", "poison:before:Produce",
+      "poison=504:after:api", "poison=UNKNOWN_SERVER_ERROR:before:EndTxn");
   REQUIRE_FALSE(parse_faults(name).ok());
 }
 

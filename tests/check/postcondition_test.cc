@@ -172,6 +172,57 @@ TEST_CASE("a refusal counts once the program has given up, or at the limit", "[c
   CHECK((held.end == end && held.attempts == 3 && held.duration >= seconds(5)));
 }
 
+TEST_CASE("a poison needs a refusal, and a record that is unfinished at the next fault",
+          "[check]") {
+  const bool is_refused = GENERATE(false, true);
+  const std::int64_t committed = GENERATE(2, 3);
+  const bool is_retried = GENERATE(false, true);
+  Script it;
+  it.fetch(5);
+  Entry& write = it.strike_at("poison=UNKNOWN_SERVER_ERROR:before:Produce", ApiKey::produce);
+  write.poisoned = std::make_shared<TopicRecord>(TopicRecord{{"in", 0}, {}, 0, 2});
+  write.is_obstructed = true;
+  if (is_refused) write.response.emplace().error = ErrorCode::unknown_server_error;
+  it.commit(committed);
+  it.strike("kill");
+  it.mark(Mark::started);
+  it.send(ApiKey::produce).is_obstructed = is_retried;
+  CHECK(it.is_reached() == (is_refused && (committed == 2 || is_retried)));
+}
+
+TEST_CASE("a stalled write to a file is reached only if it may carry a record", "[check]") {
+  const std::string file = GENERATE("", "rows");
+  Script it;
+  it.fetch(5);
+  it.add(EntryKind::fault).stalled_file = file;
+  it.strike("slow-kill:before:File");
+  it.mark(Mark::started);
+  CHECK(it.reach().missed == (file.empty() ? "work-in-flight" : ""));
+}
+
+TEST_CASE("a crash is survived only with a record at risk, and only as far as tried", "[check]") {
+  const bool is_idle = GENERATE(false, true);
+  Script it;
+  it.fetch(5);
+  it.commit(is_idle ? 5 : 4);
+  it.strike("kill");
+  it.mark(Mark::started);
+  REQUIRE(it.is_reached());
+  CheckResult result;
+  result.trials.push_back(
+      {.name = "kill", .faults = it.faults, .status = Status::passed, .reach = it.reach()});
+  const auto section = [&](std::string_view label) {
+    const std::vector<ProofSection> all = summary_sections(result);
+    return join(std::ranges::find(all, label, &ProofSection::label)->sentences, "\n");
+  };
+  CHECK(section("Survived") == (is_idle ? "" : "crashes"));
+  CHECK(section("Not tested") == (is_idle ? "crashes" : ""));
+  result.trials.push_back(
+      {"stall", parse_faults("slow-kill:before:File").value(), Status::skipped, "no ptrace"});
+  CHECK(section("Survived") == (is_idle ? "" : "some crashes (1 of 2 trials)"));
+  CHECK(section("Not tested").ends_with("stall: no ptrace"));
+}
+
 TEST_CASE("a stall that the client sits out is no timeout", "[check]") {
   Script it;
   it.fetch(5);

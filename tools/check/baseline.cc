@@ -147,6 +147,7 @@ Baseline learn_baseline(const Options& options, const Inputs& inputs,
   Baseline baseline;
   Profile& profile = baseline.known.profile;
   profile = runs[0].run.profile;
+  profile.files = runs[1].run.profile.files;
   for (const SavedRun& it : runs)
     profile.commit_interval = std::max(profile.commit_interval, it.run.profile.commit_interval);
   // Only the second run starts with empty topics, where there is nothing to skip.

@@ -318,7 +318,7 @@ class Checker {
     // Trials that mostly wait start first, as long as they leave room for the others.
     std::ptrdiff_t early_count = 0;
     for (std::size_t index = 0; index < result_.trials.size(); ++index) {
-      const bool is_early = has_trait(result_.trials[index].faults, Trait::is_held) &&
+      const bool is_early = waits_for_hold(result_.trials[index].faults) &&
                             std::cmp_less(early_count, jobs_.with_waiting / 2);
       queue_.insert(is_early ? queue_.begin() + early_count++ : queue_.end(), index);
     }
@@ -358,7 +358,9 @@ class Checker {
            ++index) {
         Faults rest = smallest;
         rest.erase(rest.begin() + index);
-        if (rest != Faults{{Action::busy}}) try_once(rest);
+        // A poison without its next fault would keep the report waiting for --hold.
+        if (rest != Faults{{Action::busy}} && (!waits_for_hold(rest) || waits_for_hold(smallest)))
+          try_once(rest);
       }
     }
   }

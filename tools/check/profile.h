@@ -22,6 +22,14 @@ struct RecurringExchange {
   Protocol protocol = Protocol::other;
 };
 
+// The files that the program writes while it works on input, as FileWrites counts them.
+struct WrittenFiles {
+  int count = 0;
+  int with_records = 0;          // those that may carry records
+  bool are_ids_telling = false;  // text without the id of a record carries none
+  std::string refusal;  // the error with which the system refuses ptrace; empty if it does not
+};
+
 struct Profile {
   std::map<protocol::ApiKey, int> api_versions;  // of every request that it sent
   std::set<std::string> written_topics;
@@ -38,6 +46,10 @@ struct Profile {
   std::vector<RecurringExchange> exchanges;  // repeated for new input, in the program's order
   std::vector<RecurringExchange> lookups;    // made once, after a start
   std::vector<RecurringExchange> unaimed_exchanges;  // too rare or too many to get faults
+  // The writes that carry records, as "Produce/out" or "db/INSERT-orders", each with the most
+  // records that one of them had.
+  std::map<std::string, std::size_t> carriers;
+  WrittenFiles files;
   bool works_in_rounds = false;  // a source that turns to a dependency between two of its writes
   bool changes_observed_state = false;
   bool may_overwrite = false;  // in its output, a later record can hide the loss of an earlier one

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "tools/check/cause/diagnosis.h"
+#include "tools/check/cause/poisoned_record.h"
 #include "tools/check/judge/postconditions.h"
 #include "tools/check/judge/verdict.h"
 
@@ -22,6 +23,7 @@ struct TrialResult {
   std::size_t dead_letters = 0;
   std::string warning = {};       // about what disturbed an attempt
   std::string early_commit = {};  // "in-0@17", if a commit past that record led to a kill
+  std::optional<PoisonedRecord> poisoned = {};
   // For a violation, a hole, a client's defect or an inconclusive trial.
   Findings findings = {};
   Diagnosis diagnosis = {};

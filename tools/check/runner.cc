@@ -9,6 +9,7 @@
 #include "tools/check/files.h"
 #include "tools/check/judge/deliveries.h"
 #include "tools/check/plan/plan.h"
+#include "tools/check/plan/record_trials.h"
 #include "tools/check/program/shell_command.h"
 #include "tools/check/secrets.h"
 #include "tools/check/trial/normalization.h"
@@ -205,7 +206,9 @@ Result<void> Runner::prepare() {
 
 SavedRun Runner::fault_free(const std::string& name, const Input& input,
                             const std::stop_token& stop) {
-  return run_and_save({name, {}}, input, nullptr, stop, [this](const RunSetup& setup) {
+  return run_and_save({name, {}}, input, nullptr, stop, [this](RunSetup setup) {
+    // The trials take their timing from the other input's run, which tracing must not disturb.
+    setup.watches_files = &setup.input == &inputs_.by_partition && may_stall_files(options_);
     Run run = run_fault_free(setup);
     if (run.problem) return run;
     add_compared(setup, run);
@@ -230,6 +233,11 @@ void Runner::archive_classes(const std::stop_token& stop) {
 
 TrialResult Runner::trial(const Faults& faults, const Knowledge& known,
                           const std::stop_token& stop) {
+  if (const std::string obstacle = obstacle_on_kafka(faults); kafka_ && !obstacle.empty())
+    return {name_of(faults), faults, Status::skipped, obstacle};
+  if (!known.profile.files.refusal.empty() && std::ranges::any_of(faults, &Fault::is_at_file))
+    return {name_of(faults), faults, Status::skipped,
+            "ptrace was refused, so there was no crash during a write to a file"};
   TrialResult result = attempt_trial(faults, known, 1, stop);
   // Nothing shows for how long a record stays in a buffer, so `busy` also strikes right after
   // input.
@@ -261,8 +269,6 @@ TrialResult Runner::attempt_trial(const Faults& faults, const Knowledge& known, 
     return run_judged(setup, faults, is_burst ? known.burst : known.normal, ends_input);
   };
   TrialResult blank{name_of(faults), faults};
-  if (const std::string obstacle = obstacle_on_kafka(faults); kafka_ && !obstacle.empty())
-    return {blank.name, faults, Status::skipped, obstacle};
   std::vector<SavedRun> runs;
   std::vector<Attempt> attempts;
   std::optional<Verdict> verdict;
@@ -297,8 +303,7 @@ TrialResult Runner::attempt_trial(const Faults& faults, const Knowledge& known, 
   TrialResult result = explain(runs[verdict->attempt], verdict->status, known.profile);
   if (result.status == Status::not_reached && faults.back().is_at_file() &&
       !has_action(result.injected, Action::slow_kill))
-    return {blank.name, faults, Status::skipped,
-            "the program made no such write, or ptrace is not permitted"};
+    return {blank.name, faults, Status::skipped, "no such write to a file was seen"};
   const Run& first = runs.front().run;
   if (result.status == Status::inconclusive && !is_stall(attempts.back().ending) &&
       verdict->attempt + 1 < runs.size())
@@ -370,6 +375,10 @@ TrialResult Runner::explain(const SavedRun& saved, Status status, const Profile&
   result.revealed_exchanges = run.revealed_exchanges;
   result.reach = run.reach;
   result.early_commit = run.early_commit;
+  result.poisoned = follow_poisoned_record(run.history, run.topics, options_, fault_free);
+  // The program may have kept the record where no request shows it, as in a file.
+  if (result.poisoned && result.poisoned->fate == RecordFate::skipped && run.findings.empty())
+    result.poisoned->fate = RecordFate::unknown;
   if (status == Status::passed && run.has_lost_write && has_action(run.injected, Action::slow_kill))
     result.warning = fmt::format(
         "in {}, the program committed past {} and never wrote it, which the output does not show; "

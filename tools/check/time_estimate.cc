@@ -3,7 +3,7 @@
 namespace fencepost::check {
 
 Duration longest_wait(const Faults& faults, const Options& options) {
-  if (has_trait(faults, Trait::is_held)) return options.hold_limit();
+  if (waits_for_hold(faults)) return options.hold_limit();
   return has_action(faults, Action::timeout) ? options.stall_limit() : Duration();
 }
 

@@ -2,11 +2,15 @@
 
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <csignal>
+#include <cstring>
+#include <fstream>
 #include <future>
 #include <utility>
 
@@ -23,7 +27,7 @@ struct TracedCall {
   std::uint32_t architecture = 0;
   std::array<std::uint64_t, 2> pointers{};
   std::int64_t number = 0;
-  std::uint64_t first_argument = 0;
+  std::array<std::uint64_t, 3> arguments{};
 };
 
 bool trace_request(long request, long thread, std::uintptr_t address = 0, std::uintptr_t data = 0) {
@@ -35,11 +39,33 @@ bool trace_query(long request, long thread, Value& value) {
   return trace_request(request, thread, sizeof value, reinterpret_cast<std::uintptr_t>(&value));
 }
 
+std::string written_data(long thread, const TracedCall& call) {
+  constexpr std::size_t data_bytes_max = std::size_t{64} << 10;
+  std::ifstream memory("/proc/" + std::to_string(thread) + "/mem", std::ios::binary);
+  const auto bytes_at = [&](std::uint64_t address, std::size_t size) {
+    std::string bytes(std::min(size, data_bytes_max), '\0');
+    memory.seekg(static_cast<std::streamoff>(address)).read(bytes.data(), std::ssize(bytes));
+    return memory ? bytes : std::string();
+  };
+  const auto [file, address, count] = call.arguments;
+  if (call.number == SYS_sendfile) return "";
+  if (call.number == SYS_write || call.number == SYS_pwrite64) return bytes_at(address, count);
+  const std::string parts = bytes_at(address, count * sizeof(iovec));
+  std::string data;
+  for (std::size_t at = 0; at < parts.size(); at += sizeof(iovec)) {
+    iovec part{};
+    std::memcpy(&part, &parts[at], sizeof part);
+    data += bytes_at(reinterpret_cast<std::uintptr_t>(part.iov_base),
+                     std::min(part.iov_len, data_bytes_max - data.size()));
+  }
+  return data;
+}
+
 // It polls and never calls waitpid(), which would take exit codes away from ChildProcess.
 class FileWriteTracer {
  public:
-  FileWriteTracer(int root, int occurrence, std::filesystem::path ignored_folder)
-      : writes_left_(occurrence), ignored_folder_(std::move(ignored_folder)) {
+  FileWriteTracer(int root, std::filesystem::path ignored_folder, WriteStall::Choice is_chosen)
+      : is_chosen_(std::move(is_chosen)), ignored_folder_(std::move(ignored_folder)) {
     constexpr std::uintptr_t options =
         PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK;
     for (const int process : read_process_tree(root).processes) {
@@ -51,11 +77,16 @@ class FileWriteTracer {
         if (trace_request(PTRACE_SEIZE, thread, 0, options) &&
             trace_request(PTRACE_INTERRUPT, thread))
           last_calls_[thread] = -1;
+        else
+          note_failure(errno);
       }
     }
+    // EPERM also comes from a thread that has ended, or that is traced through its creator.
+    if (!last_calls_.empty() || read_process_tree(root).memory_bytes == 0) refusal_.clear();
   }
 
   [[nodiscard]] const std::filesystem::path& held_file() const { return held_file_; }
+  [[nodiscard]] std::error_code refusal() const { return refusal_; }
 
   // Lets each stopped thread go on, except the held one. Returns false if none had stopped.
   bool resume_threads() {
@@ -77,10 +108,15 @@ class FileWriteTracer {
   }
 
  private:
+  void note_failure(int error) {
+    if (error != ESRCH) refusal_ = {error, std::generic_category()};
+  }
+
   bool holds(long thread, std::int64_t& last_call) {
     constexpr long get_syscall_info = 0x420e;  // since Linux 5.3
     TracedCall call;
-    if (!trace_query(get_syscall_info, thread, call) || call.stage != 1) return false;
+    if (!trace_query(get_syscall_info, thread, call)) note_failure(errno);
+    if (call.stage != 1) return false;
     // A database writes the pages of one transaction with several pwrite calls in a row.
     const bool is_repeated = std::exchange(last_call, call.number) == call.number;
     constexpr std::array writes{SYS_write, SYS_writev, SYS_pwritev, SYS_pwritev2, SYS_sendfile};
@@ -89,37 +125,46 @@ class FileWriteTracer {
       return false;
     std::error_code gone;
     const std::filesystem::path file = std::filesystem::read_symlink(
-        "/proc/" + std::to_string(thread) + "/fd/" + std::to_string(call.first_argument), gone);
+        "/proc/" + std::to_string(thread) + "/fd/" + std::to_string(call.arguments[0]), gone);
     if (!is_regular_file(file, gone) || equivalent(file.parent_path(), ignored_folder_, gone) ||
-        --writes_left_ > 0)
+        !is_chosen_({file, file_size(file, gone) == 0, written_data(thread, call)}))
       return false;
     held_thread_ = thread;
     held_file_ = file;
     return true;
   }
 
-  int writes_left_;
+  WriteStall::Choice is_chosen_;
   std::filesystem::path ignored_folder_;
   std::map<long, std::int64_t> last_calls_;  // by traced thread
   long held_thread_ = 0;
   std::filesystem::path held_file_;
+  std::error_code refusal_;
 };
 
 }  // namespace
 
-WriteStall::WriteStall(int process, int occurrence, const std::filesystem::path& ignored_folder) {
+WriteStall::WriteStall(int process, const std::filesystem::path& ignored_folder,
+                       const Choice& is_chosen) {
   const auto attached = std::make_shared<std::promise<void>>();
   tracer_ = std::jthread([=, this](const std::stop_token& stop) {
-    FileWriteTracer tracer(process, occurrence, ignored_folder);
+    FileWriteTracer tracer(process, ignored_folder, is_chosen);
+    refusal_ = tracer.refusal();
     attached->set_value();
     for (int pause_us = 0; !stop.stop_requested();) {
       pause_us = tracer.resume_threads() ? 10 : std::min(2 * pause_us + 10, 2000);
       std::this_thread::sleep_for(std::chrono::microseconds(pause_us));
       const std::scoped_lock lock(mutex_);
       file_ = tracer.held_file();
+      refusal_ = tracer.refusal();
     }
   });
   attached->get_future().wait();
+}
+
+std::error_code WriteStall::refusal() const {
+  const std::scoped_lock lock(mutex_);
+  return refusal_;
 }
 
 std::filesystem::path WriteStall::file() const {

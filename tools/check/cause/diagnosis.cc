@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "tools/check/cause/rules.h"
+#include "tools/check/judge/scene.h"
 
 namespace fencepost::check {
 
@@ -83,6 +84,11 @@ std::vector<StoryStep> steps_of(const Journey& it) {
           return entry.is_sigterm && entry.process == it.commit->process;
         }))
       add("got SIGTERM", {sigterm});
+  if (it.commit && !it.fetches.empty())
+    if (const SharedEntry notice = it.find(it.fetches.front(), it.commit, [&](const Entry& entry) {
+          return entry.process == it.fetches.front()->process && announces_rebalance(entry);
+        }))
+      add("learned of a rebalance", {notice});
   if (const SharedEntry commit = short_commit(it))
     add("committed offsets that do not pass it", {commit});
   std::vector<StoryStep> steps;

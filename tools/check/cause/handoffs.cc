@@ -111,6 +111,15 @@ class HandoffReader {
 
 }  // namespace
 
+RecordList distinct_input(const Output& topics, const Options& options) {
+  RecordList input;
+  std::set<Payload> seen;
+  for (const auto& [topic, records] : topics)
+    for (const TopicRecord& it : records)
+      if (options.is_input(topic) && seen.insert(it.payload).second) input.push_back(it);
+  return input;
+}
+
 Handoffs handoffs_in(const History& history, const Output& topics, const Provenance& provenance) {
   return HandoffReader(topics, provenance).read(history);
 }

@@ -4,6 +4,7 @@
 
 #include "tools/check/history/history.h"
 #include "tools/check/judge/provenance.h"
+#include "tools/check/options.h"
 
 namespace fencepost::check {
 
@@ -52,6 +53,8 @@ struct Handoffs {
   History commits;           // the offset commits and acknowledgements that took effect
 };
 
+// A record that the program has put back into its input counts as the original.
+RecordList distinct_input(const Output& topics, const Options& options);
 Handoffs handoffs_in(const History& history, const Output& topics, const Provenance& provenance);
 std::optional<std::int64_t> offset_for(const TopicPartition& partition,
                                        const minibroker::sim::MessageSummary& message);

@@ -9,16 +9,6 @@ namespace {
 
 constexpr std::size_t journeys_max = 48;
 
-// A record that the program has put back into its input counts as the original.
-RecordList distinct_input(const Violation& run) {
-  RecordList input;
-  std::set<Payload> seen;
-  for (const auto& [topic, records] : run.topics)
-    for (const TopicRecord& it : records)
-      if (run.options.is_input(topic) && seen.insert(it.payload).second) input.push_back(it);
-  return input;
-}
-
 // The broker drops what an idempotent producer retries.
 bool is_dropped_retry(const Handoff& earlier, const Handoff& later) {
   return earlier.fate == Fate::unconfirmed && later.took_effect() &&
@@ -41,7 +31,7 @@ class Tracer {
  public:
   explicit Tracer(const Violation& run)
       : run_(run),
-        input_(distinct_input(run)),
+        input_(distinct_input(run.topics, run.options)),
         provenance_(input_),
         handoffs_(handoffs_in(run.history, run.topics, provenance_)),
         are_counts_right_(has_one_result_per_input(run)) {

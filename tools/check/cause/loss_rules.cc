@@ -56,9 +56,9 @@ const Handoff* passed_failure(const Journey& it) {
 // The same for a call whose failure the program saw before that commit.
 SharedEntry ignored_call(const Journey& it) {
   const Handoff* failure = passed_failure(it);
-  return failure != nullptr && failure->is_call() && failure->decider()->at < it.commit->at
-             ? failure->decider()
-             : nullptr;
+  if (failure == nullptr || !failure->is_call()) return nullptr;
+  const SharedEntry& call = failure->decider();
+  return call->abandoned_at.value_or(call->at) < it.commit->at ? call : nullptr;
 }
 
 // Whether another process of the same instance has started since.
@@ -131,6 +131,9 @@ Cause early_commit(const Journey& it) {
 }  // namespace
 
 Cause rules::set_aside(const Journey& it) {
+  // A program that goes on retrying has only reported the failure there.
+  if (!it.handoffs.empty() && it.handoffs.back().is_call() && !it.handoffs.back().took_effect())
+    return std::nullopt;
   for (const std::string& topic : it.finding->found_in)
     if (!it.run->fault_free.read_topics.contains(topic))
       return Explanation{
@@ -267,6 +270,9 @@ Cause rules::offsets_before_effect(const Journey& it) {
 Cause rules::gave_up(const Journey& it) {
   const SharedEntry call = ignored_call(it);
   if (!call) return std::nullopt;
+  const bool is_at_shutdown = nullptr != it.find({}, call, [&](const Entry& entry) {
+    return entry.is_sigterm && entry.process == call->process;
+  });
   const auto attempts = std::ranges::count_if(
       it.handoffs.empty() ? it.nearby_failures : it.handoffs, [&](const Handoff& other) {
         return !other.took_effect() && other.target == call_text(*call) &&
@@ -279,9 +285,12 @@ Cause rules::gave_up(const Journey& it) {
       fmt::format(
           "The program gave up after {} had failed {} times or more, and committed past the "
           "record. Retry until the call succeeds{}, exit without committing the offset, or "
-          "move the record to a --dead-letter topic.",
+          "move the record to a --dead-letter topic.{}",
           call_text(*call), attempts,
-          call->call.status == rate_limit.code ? ", as late as Retry-After asks" : ""),
+          call->call.status == rate_limit.code ? ", as late as Retry-After asks" : "",
+          is_at_shutdown
+              ? " If SIGTERM ends the retries, commit no later offset of that partition either."
+              : ""),
       {call}};
 }
 

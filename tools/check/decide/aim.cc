@@ -6,8 +6,8 @@ namespace fencepost::check {
 
 using protocol::ApiKey;
 
-bool is_at_point(const Entry& entry, const Point& point) {
-  if (entry.slot != Slot::a) return false;
+bool is_at_point(const Entry& entry, const Point& point, Slot slot) {
+  if (entry.slot != slot) return false;
   if (!point.dependency.empty())
     return entry.dependency == point.dependency &&
            (point.exchange.empty() || entry.exchange == point.exchange ||

@@ -9,8 +9,8 @@ namespace fencepost::check {
 // Just above a third of the default session timeout, which is the longest interval in common use.
 inline constexpr Duration heartbeat_interval_max = std::chrono::seconds(16);
 
-// Whether it is that request or exchange of instance A, in either phase.
-bool is_at_point(const Entry& entry, const Point& point);
+// Whether it is that request or exchange of that instance, in either phase.
+bool is_at_point(const Entry& entry, const Point& point, Slot slot = Slot::a);
 
 class Aim {
  public:

@@ -10,6 +10,7 @@ namespace {
 void keep_data(Piece& piece, Call& call) {
   constexpr std::size_t kept_bytes_max = std::size_t{256} << 10;
   if (call.data.size() < kept_bytes_max) call.data += std::exchange(piece.call.data, "");
+  call.is_partial = piece.is_partial && call.data.size() < kept_bytes_max;
 }
 
 void keep_result(const Piece& response, Call& call) {
@@ -125,6 +126,7 @@ bool DependencyGateway::advance(Link& link) {
         if (it.role == Piece::Role::head && &it != &requests.front()) break;
         keep_data(it, link.current->call);
       }
+      link.current->call.is_abandoned = requests.back().bytes.empty();
       if (hooks_.holds(link.current, Phase::before)) return false;
       pass_on(link, true);
       link.stage = Stage::in_server;

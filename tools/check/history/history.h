@@ -11,6 +11,7 @@
 #include "protocol/messages/share_acknowledge.h"
 #include "tools/check/plan/fault.h"
 #include "tools/check/profile.h"
+#include "tools/check/records.h"
 
 namespace fencepost::check {
 
@@ -63,12 +64,15 @@ struct Entry {
   std::optional<Duration> sent_at;
   Duration queued_for{};                 // before sent_at, behind another request on its connection
   std::optional<Duration> delivered_at;  // when the response went to the client
+  std::optional<Duration> abandoned_at;  // when the client stopped waiting for its refusal
   std::string process;  // "A2" is the second start of instance A; empty for the check itself
   std::string note;     // for a request: what became of it, if it was not simply answered
 
   Mark mark = Mark::none;
-  std::optional<Fault> fault;     // on the note that announces it
-  std::shared_ptr<Entry> target;  // the request at which that fault strikes
+  std::optional<Fault> fault;             // on the note that announces it
+  std::shared_ptr<Entry> target;          // the request at which that fault strikes
+  std::shared_ptr<TopicRecord> poisoned;  // on that request: the input record that keeps failing
+  std::string stalled_file;               // on the note of a stalled write that may carry a record
   std::size_t input_count = 0;
 
   Slot slot = Slot::a;

@@ -12,6 +12,8 @@ class Recorder {
   Entry& note(EntryKind kind, const std::string& process, const std::string& text, Instant now);
   void note_sent(Entry& entry, Instant now) const {
     entry.sent_at = entry.sent_at.value_or(now - start_);
+    if (entry.is_obstructed && entry.call.is_abandoned && !entry.abandoned_at)
+      entry.abandoned_at = now - start_;
   }
   void note_delivered(Entry& entry, Instant now) const { entry.delivered_at = now - start_; }
   // Returns false for a routine request, which is left out.

@@ -12,14 +12,19 @@ struct Strike {
   Point point;  // the default one if the fault has none
   Trap& trap;
   SecondInstance& second;
-  bool is_busy = false;         // the fault is to strike while the program works on input
-  const Fault* next = nullptr;  // in the trial
-  SharedEntry held = {};        // the request at that point
+  std::optional<Obstruction>& poison;  // set while one lasts through its next fault
+  bool is_busy = false;                // the fault is to strike while the program works on input
+  const Fault* next = nullptr;         // in the trial
+  SharedEntry held = {};               // the request at that point
 };
 
 // A rate limit also refuses the retries that come before its Retry-After. False if the exchange
 // cannot have that error.
 bool refuse_call(Strike& it, const DependencyError& error);
+
+// After the fault that a poison lasts through: refuses the record until the old process has ended,
+// and for some seconds to whoever has it then.
+void finish_poison(Testbed& bed, Obstruction& poison);
 
 namespace acts {
 
@@ -77,6 +82,9 @@ bool fail_leader(Strike& it);
 // every connection at its next request. A refusal gives the fault's error to each such request.
 bool cause_outage(Strike& it);
 bool keep_refusing(Strike& it);
+// The same for only those requests that carry one record. If it lasts through the next fault, it
+// returns as soon as the program retries that record.
+bool poison_record(Strike& it);
 // The writes get a retriable error, or the dependency is down, until SIGTERM has ended the program.
 bool restart_while_failing(Strike& it);
 // Stalls the writes to the point's topic, or to all, and then kills the program. If the point is an

@@ -24,7 +24,8 @@ Injection strike_now(Strike& it) {
   announcement.fault = it.fault;
   announcement.target = it.held;
   // A later fault needs the spare input for itself.
-  bed.set_flow(it.next == nullptr && !it.is_busy && definition.traits.has(Trait::lets_input_flow));
+  bed.set_flow(it.next == nullptr && !it.is_busy && !it.poison &&
+               definition.traits.has(Trait::lets_input_flow));
   if (it.next == nullptr) bed.watch_commits();
   if (definition.act(it)) return Injection::complete;
   if (definition.traits.has(Trait::has_effect_if_unfinished)) return Injection::partial;
@@ -37,17 +38,19 @@ Injection strike_now(Strike& it) {
 }  // namespace
 
 Injection inject(Testbed& testbed, const Faults& trial, std::size_t index,
+                 std::optional<Obstruction>& poison,
                  const std::function<void()>& before_more_input) {
   if (testbed.incidents().failure || testbed.standing().progress.has_stalled)
     return Injection::none;
   const Fault& fault = trial.at(index);
   Trap trap(testbed);
   SecondInstance second(testbed, fault, trap);
-  Strike it{testbed, fault, fault.point.value_or(Point()), trap, second};
+  Strike it{testbed, fault, fault.point.value_or(Point()), trap, second, poison};
   it.is_busy = index > 0 && !fault.point && has_action(trial, Action::busy);
   if (index + 1 < trial.size()) it.next = &trial[index + 1];
   testbed.set_hold([&](const SharedEntry& entry, Phase phase) {
-    return trap.holds(entry, phase) || second.holds(entry, phase);
+    return trap.holds(entry, phase) || second.holds(entry, phase) ||
+           (poison && poison->holds(entry, phase));
   });
   if (has_trait(fault.action, Trait::rebalances))
     second.prepare_rebalance();
@@ -61,6 +64,10 @@ Injection inject(Testbed& testbed, const Faults& trial, std::size_t index,
   it.held = trap.held();
   const Injection injection = can_strike ? strike_now(it) : Injection::none;
   testbed.set_flow(false);
+  if (poison && fault.action != Action::poison) {
+    finish_poison(testbed, *poison);
+    poison.reset();
+  }
   testbed.set_hold({});
   if (it.next == nullptr) before_more_input();
   if (has_trait(fault.action, Trait::needs_second_instance)) second.finish();

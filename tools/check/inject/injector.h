@@ -1,8 +1,9 @@
 // Injects one fault: feeds input until the program sends the fault's request, holds that request,
-// and acts. When it returns, nothing is held or frozen and only instance A is left.
+// and acts. When it returns, nothing is frozen, only instance A is left, and only a poison can
+// still hold a request.
 #pragma once
 
-#include "tools/check/run/testbed.h"
+#include "tools/check/inject/obstruction.h"
 
 namespace fencepost::check {
 
@@ -13,8 +14,9 @@ enum class Injection {
 };
 
 // Injects the fault of the trial that has that index. `before_more_input` is called when the last
-// fault is over.
+// fault is over. `poison` starts empty, and carries a poison from one call to the next.
 Injection inject(Testbed& testbed, const Faults& trial, std::size_t index,
+                 std::optional<Obstruction>& poison,
                  const std::function<void()>& before_more_input);
 
 }  // namespace fencepost::check

@@ -42,20 +42,19 @@ bool acts::kill(Strike& it) {
   return true;
 }
 
-// A timer or another thread gets the time to commit offsets for the held work. A program that
-// commits after each batch may have left the client's timer on as well.
+// A timer or another thread gets the time to commit offsets for the held work.
 bool acts::stall_and_kill(Strike& it) {
   if (it.bed.setup().has_unknown_keys) it.bed.set_flow(false);
   const std::string process = it.bed.supervisor().process(Slot::a);
   const auto is_alive = [&] { return it.bed.supervisor().is_active(process); };
-  it.bed.hold_for(std::max(auto_commit_wait, it.bed.setup().known->commit_interval) + 1s,
+  it.bed.hold_for(commit_wait(it.bed),
                   [&] { return !is_alive() || it.bed.ledger().are_offsets_complete(); });
   if (is_alive()) it.bed.kill_program();
   return true;
 }
 
 bool acts::rebalance(Strike& it) {
-  return it.second.rebalance(it.is_busy);
+  return it.second.rebalance(it.is_busy, it.poison);
 }
 
 bool acts::freeze(Strike& it) {

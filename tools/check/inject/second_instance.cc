@@ -50,7 +50,7 @@ Testbed::Condition SecondInstance::has_rejoined() {
   };
 }
 
-bool SecondInstance::rebalance(bool is_busy) {
+bool SecondInstance::rebalance(bool is_busy, std::optional<Obstruction>& poison) {
   const std::size_t members = member_count();
   const Testbed::Condition is_done = has_rejoined();
   notice_ = {.is_held = is_busy};
@@ -70,7 +70,10 @@ bool SecondInstance::rebalance(bool is_busy) {
   bed_.gateway().step(0s);
   bed_.wait_at_most(300ms, is_done);
   trap_.release();
-  bed_.wait_at_most(heartbeat_patience(bed_), is_done);
+  if (poison)
+    poison->run(heartbeat_interval_max, is_done);
+  else
+    bed_.wait_at_most(heartbeat_patience(bed_), is_done);
   return rebalance_.has_join_waiting;
 }
 

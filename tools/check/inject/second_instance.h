@@ -1,6 +1,7 @@
 // The faults that need instance B: it joins or leaves the group, or replaces a frozen A.
 #pragma once
 
+#include "tools/check/inject/obstruction.h"
 #include "tools/check/inject/steering.h"
 
 namespace fencepost::check {
@@ -16,7 +17,7 @@ class SecondInstance {
   // Call it before the trap springs, and rebalance() after that.
   void prepare_rebalance();
   // These two release the trap. They return false if B never took part.
-  bool rebalance(bool is_busy);
+  bool rebalance(bool is_busy, std::optional<Obstruction>& poison);
   bool replace_frozen();
   // Lets both instances work on new input, and stops B.
   void finish();

@@ -35,7 +35,8 @@ Duration half_wait(const Testbed& bed) {
 bool needs_distinct_keys(const Testbed& bed, const Fault& fault) {
   const Point point = fault.point.value_or(Point());
   const bool can_split = bed.fed().waves >= 2 && bed.fed().taken == 0 && bed.waves_left() > 1;
-  if (!bed.setup().known->may_overwrite || !can_split) return false;
+  if (!bed.setup().known->may_overwrite || !can_split || fault.action == Action::poison)
+    return false;
   // A later write of a batch needs the whole batch.
   if (fault.action == Action::slow_kill) return point.occurrence == 1;
   return !point.dependency.empty() &&
@@ -51,11 +52,42 @@ std::size_t distinct_count(const Testbed& bed, const Fault& fault) {
 
 }  // namespace
 
+bool Trap::is_worth_striking(const SharedEntry& entry) {
+  const Profile& known = *bed_.setup().known;
+  EarlyCommits& writes = bed_.early_commits();
+  if (action_ == Action::poison) {
+    record_ = writes.record_to_poison(entry, bed_.fed().records, known.may_overwrite,
+                                      bed_.setup().effort == 1);
+    return record_ != nullptr;
+  }
+  if (action_ != Action::slow_kill || is_due_) return true;
+  // A second attempt takes any request, because a client may send its body only when it is asked
+  // to.
+  const bool needs_record = bed_.setup().effort == 1 &&
+                            records_per_write(aim_.point(), known) > 0 &&
+                            !is_commit_statement(entry->exchange) && !entry->call.is_partial;
+  if (needs_record && writes.records_in(entry).empty()) return false;
+  return !known.may_overwrite || !writes.is_overwritten(entry, bed_.fed().records);
+}
+
+void Trap::start_file_stall() {
+  const RunSetup& setup = bed_.setup();
+  has_new_input_ = setup.options.is_source();
+  file_stall_.emplace(
+      bed_.supervisor().process_group(Slot::a), setup.deployment.folder,
+      [this, &known = setup.known->files, point = aim_.point(),
+       writes = FileWrites(bed_.early_commits().provenance())](const tools::FileWrite& it) mutable {
+        if (!has_new_input_ || !writes.is_at(point, it, known)) return false;
+        has_stalled_record_ = writes.may_carry_record(it, known);
+        return true;
+      });
+}
+
 bool Trap::holds(const SharedEntry& entry, Phase phase) {
+  if (entry->has_fetched_records()) has_new_input_ = true;
   if (phase != aim_.point().phase || !is_at_point(*entry, aim_.point())) return entry == held_;
-  if (skips_overwritten_ && aim_.strikes_next() &&
-      bed_.early_commits().is_overwritten(entry, bed_.fed().records))
-    return false;
+  if (aim_.strikes_next() && action_ == Action::poison && entry->call.is_partial) return true;
+  if (aim_.strikes_next() && !is_worth_striking(entry)) return false;
   if (aim_.strikes(*entry, phase, bed_.fed())) held_ = entry;
   return entry == held_ || is_stalling_;
 }
@@ -63,10 +95,10 @@ bool Trap::holds(const SharedEntry& entry, Phase phase) {
 bool Trap::spring(const Fault& fault, bool is_due) {
   const RunSetup& setup = bed_.setup();
   aim_ = Aim(fault, setup.options, *setup.known);
-  skips_overwritten_ = fault.action == Action::slow_kill && setup.known->may_overwrite && !is_due;
+  action_ = fault.action;
+  is_due_ = is_due;
   if (fault.is_at_file() && bed_.wait_until([this] { return bed_.view(Slot::a).has_connected; }))
-    file_stall_.emplace(bed_.supervisor().process_group(Slot::a), aim_.point().occurrence,
-                        setup.deployment.folder);
+    start_file_stall();
   const auto is_held = [this] { return held_ || (file_stall_ && !file_stall_->file().empty()); };
   for (int round = 0; !is_held() && aim_.has_round(round, bed_.waves_left()); ++round) {
     // Topics that got their records in lockstep would fill and flush their buffers together.
@@ -80,7 +112,8 @@ bool Trap::spring(const Fault& fault, bool is_due) {
   aim_ = Aim(aim_.point());
   if (!is_held()) file_stall_.reset();
   if (file_stall_)
-    bed_.note(EntryKind::fault, "", "a write to " + file_stall_->file().string() + " stalls");
+    bed_.note(EntryKind::fault, "", "a write to " + file_stall_->file().string() + " stalls")
+        .stalled_file = has_stalled_record_ ? file_stall_->file().filename().string() : "";
   return is_held();
 }
 
@@ -104,11 +137,15 @@ void make_busy(Testbed& bed, Trap& trap, Action fault) {
   constexpr Duration lead_min = 2ms;
   const Supervisor& supervisor = bed.supervisor();
   const Duration paused = supervisor.paused_for();
-  Duration lead = half_wait(bed);
+  // A whole wave could fill the buffer, and the fault would then meet a transaction, as in other
+  // trials.
+  const Profile& known = *bed.setup().known;
+  const bool is_between_transactions = known.sends(ApiKey::txn_offset_commit);
+  Duration lead =
+      is_between_transactions ? std::min<Duration>(known.wave_time, 4s) / 2 : half_wait(bed);
   // A slow program that is working on whole waves polls nothing, so its buffer would be empty.
-  const bool is_brief = bed.setup().effort > 1 && lead >= 40ms;
+  const bool is_brief = is_between_transactions || (bed.setup().effort > 1 && lead >= 40ms);
   if (bed.setup().effort > 1) lead = std::min<Duration>(lead / 8, 15ms);
-  bed.forget_touched_keys();
   // Three records leave even a small buffer unfilled. A restart sends the third after its signal.
   const std::size_t few = fault == Action::restart ? 2 : 3;
   trap.deliver_wave(1s + bed.standing().latency(), is_brief ? std::optional(few) : std::nullopt);
@@ -121,6 +158,10 @@ void make_busy(Testbed& bed, Trap& trap, Action fault) {
   // Reading a real cluster's state looks like a pause.
   if (supervisor.is_starved() || (supervisor.paused_for() > paused && !bed.setup().options.kafka))
     bed.note(EntryKind::lifecycle, "", "the machine is overloaded").mark = Mark::starved;
+}
+
+Duration commit_wait(const Testbed& bed) {
+  return std::max(auto_commit_wait, bed.setup().known->commit_interval) + 1s;
 }
 
 Duration heartbeat_patience(const Testbed& bed) {

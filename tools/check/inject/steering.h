@@ -3,9 +3,9 @@
 #pragma once
 
 #include "tools/check/decide/aim.h"
+#include "tools/check/judge/file_writes.h"
 #include "tools/check/judge/postconditions.h"
 #include "tools/check/run/testbed.h"
-#include "tools/process/write_stall.h"
 
 namespace fencepost::check {
 
@@ -21,6 +21,8 @@ class Trap {
   void deliver_wave(Duration patience, std::optional<std::size_t> count = {});
   // Null after release().
   [[nodiscard]] const SharedEntry& held() const { return held_; }
+  // For a poison: the record that was chosen in that request.
+  [[nodiscard]] const TopicRecord* record() const { return record_; }
   void release() { held_.reset(); }
   // While it is on, every request at the point is held.
   void set_stalling(bool is_on) { is_stalling_ = is_on; }
@@ -28,17 +30,29 @@ class Trap {
   bool holds(const SharedEntry& entry, Phase phase);
 
  private:
+  // Whether a fault at this request would put a record at risk, in a way that the output can show.
+  bool is_worth_striking(const SharedEntry& entry);
+  void start_file_stall();
+
   Testbed& bed_;
   Aim aim_;
+  Action action_ = Action::end;
   SharedEntry held_;
-  std::optional<tools::WriteStall> file_stall_;
+  const TopicRecord* record_ = nullptr;
   bool is_stalling_ = false;
-  bool skips_overwritten_ = false;  // the loss of such a write would not show
+  bool is_due_ = false;
+  // The thread of the file stall shares these two.
+  std::atomic<bool> has_new_input_ = false;
+  std::atomic<bool> has_stalled_record_ = false;
+  std::optional<tools::WriteStall> file_stall_;
 };
 
 // Returns when the program is halfway to its first write for new input, or else to its result.
 void make_busy(Testbed& bed, Trap& trap, Action fault);
 
+// How long to wait for a commit by a timer. A program that commits after each batch may have left
+// the client's timer on as well.
+Duration commit_wait(const Testbed& bed);
 // How long to wait for what a client learns from its next heartbeat.
 Duration heartbeat_patience(const Testbed& bed);
 

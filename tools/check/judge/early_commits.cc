@@ -38,6 +38,27 @@ void EarlyCommits::read_commit(const SharedEntry& entry) {
       own.offsets[it.partition] = it.offset.value_or(0);
 }
 
+// A point can name a request with or without its details.
+void EarlyCommits::note_carrier(const Entry& entry, const Sources& records) {
+  if (records.empty()) return;
+  const auto note = [&](const Point& point) {
+    Carrier& carrier = carriers_[name_of(point)];
+    carrier.records.insert(records.begin(), records.end());
+    carrier.most_in_one = std::max(carrier.most_in_one, records.size());
+  };
+  for (const std::string& name : {std::string(), entry.exchange, entry.call.route})
+    note({.dependency = entry.dependency, .exchange = name});
+  for (const std::string& topic : entry.request.topics) note({.topic = topic});
+}
+
+// A trial would wait in vain for a write that only a few records need.
+std::map<std::string, std::size_t> EarlyCommits::carriers() const {
+  std::map<std::string, std::size_t> found;
+  for (const auto& [name, it] : carriers_)
+    if (is_traced() && 8 * it.records.size() >= input_.size()) found[name] = it.most_in_one;
+  return found;
+}
+
 void EarlyCommits::read(const History& history) {
   for (; read_count_ < history.size(); ++read_count_) {
     const SharedEntry& entry = history[read_count_];
@@ -46,6 +67,7 @@ void EarlyCommits::read(const History& history) {
     write->last = entry;
     for (const TopicRecord* it : records_in(entry))
       if (write->records.insert(it).second) writes_[it].push_back(write);
+    note_carrier(*entry, is_commit_statement(entry->exchange) ? write->records : records_in(entry));
     waiting_.erase(entry);
   }
 }
@@ -70,6 +92,29 @@ const TopicRecord* EarlyCommits::passed_record_in(const SharedEntry& write) {
   const std::shared_ptr<Write> transaction = write_of(*write);
   for (const TopicRecord* it : is_commit ? transaction->records : records_in(write))
     if (is_passed(*it) && !is_written(it)) return it;
+  return nullptr;
+}
+
+std::size_t EarlyCommits::distance_to(const TopicPartition& partition, std::size_t fed) const {
+  for (std::size_t index = fed; index < input_.size(); ++index)
+    if (input_[index].partition == partition) return index + 1 - fed;
+  return 0;
+}
+
+const TopicRecord* EarlyCommits::record_to_poison(const SharedEntry& write, std::size_t fed,
+                                                  bool may_overwrite, bool needs_follower) {
+  const TopicRecord* end = input_.data() + fed;
+  for (const TopicRecord* record : records_in(write)) {
+    if (record >= end) break;
+    const auto follows = [&](const TopicRecord& it) { return it.partition == record->partition; };
+    const auto overwrites = [&](const TopicRecord& it) {
+      return it.payload.key && it.payload.key == record->payload.key && follows(it);
+    };
+    const TopicRecord* last = end + (needs_follower ? distance_to(record->partition, fed) : 0);
+    if ((!needs_follower || std::any_of(record + 1, end, follows)) &&
+        (!may_overwrite || std::none_of(record + 1, last, overwrites)))
+      return record;
+  }
   return nullptr;
 }
 

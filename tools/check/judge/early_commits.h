@@ -14,6 +14,10 @@ class EarlyCommits {
   EarlyCommits(const EarlyCommits&) = delete;
   EarlyCommits& operator=(const EarlyCommits&) = delete;
 
+  [[nodiscard]] const Provenance& provenance() const { return provenance_; }
+  // The input records that are recognised in a write.
+  const Sources& records_in(const SharedEntry& entry);
+
   // Reads the entries that the history has gained since the last call.
   void read(const History& history);
   // For a request that has not reached its server: one of its records that has no completed write,
@@ -22,6 +26,16 @@ class EarlyCommits {
   bool is_written(const TopicRecord* record);
   // Whether each record in the request has a newer one of its key among the first `fed` records.
   bool is_overwritten(const SharedEntry& write, std::size_t fed);
+  // How many records must be fed, after the first `fed`, for that partition to get one more. It is
+  // 0 if the partition has none left.
+  [[nodiscard]] std::size_t distance_to(const TopicPartition& partition, std::size_t fed) const;
+  // The first record in the request whose loss would show, after the first `fed` records. Null if
+  // there is none. With `needs_follower`, its partition must have a later record that can pass it,
+  // and the loss must still show when that partition has got one more.
+  const TopicRecord* record_to_poison(const SharedEntry& write, std::size_t fed, bool may_overwrite,
+                                      bool needs_follower);
+  // For Profile::carriers, from the history that has been read.
+  [[nodiscard]] std::map<std::string, std::size_t> carriers() const;
   // Whether most of the input was recognised in writes. A few matches can be chance.
   [[nodiscard]] bool is_traced() const { return 2 * writes_.size() > input_.size(); }
 
@@ -31,14 +45,18 @@ class EarlyCommits {
     Sources records;
     SharedEntry last;
   };
+  struct Carrier {
+    Sources records;
+    std::size_t most_in_one = 0;
+  };
   struct Commits {
     std::map<TopicPartition, std::int64_t> offsets;
     History acknowledgements;
     std::map<std::string, History> pending;  // by transactional id
   };
 
-  const Sources& records_in(const SharedEntry& entry);
   std::shared_ptr<Write> write_of(const Entry& entry);
+  void note_carrier(const Entry& entry, const Sources& records);
   void read_commit(const SharedEntry& entry);
 
   RecordList input_;
@@ -47,7 +65,8 @@ class EarlyCommits {
   std::map<SharedEntry, std::pair<std::size_t, Sources>> waiting_;  // with the size of their data
   std::map<std::uint64_t, std::shared_ptr<Write>> latest_;          // by connection
   std::map<const TopicRecord*, std::vector<std::shared_ptr<Write>>> writes_;
-  std::map<std::string, Commits> commits_;  // by process
+  std::map<std::string, Carrier> carriers_;  // by the name of their point
+  std::map<std::string, Commits> commits_;   // by process
 };
 
 }  // namespace fencepost::check

@@ -48,6 +48,8 @@ bool has_open_write(const Scene& scene, const Entry& request) {
 bool has_met_work(const Scene& scene) {
   const Evidence& run = scene.run();
   const Entry* target = scene.target();
+  if (scene.fault().is_at_file())
+    return !scene.before().empty() && !scene.before().back()->stalled_file.empty();
   if (target == nullptr) return true;
   if (target->kind == EntryKind::exchange) {
     if (strikes_at_lookup(scene.fault(), run.fault_free)) return true;
@@ -61,6 +63,24 @@ bool has_met_work(const Scene& scene) {
                          target->is(ApiKey::txn_offset_commit);
   return !is_commit || run.options.is_source() || !scene.in_flight().empty() ||
          has_open_write(scene, *target);
+}
+
+// For a fault that has met its postcondition. That of an input fault or of repeated kills already
+// needs records, and so does has_met_work() at a write or a commit.
+bool puts_record_at_risk(const Scene& scene) {
+  const Fault& fault = scene.fault();
+  if (has_trait(fault.action, Trait::opens_trial) ||
+      has_trait(fault.action, Trait::kills_repeatedly))
+    return true;
+  if (fault.point && is_data_request(fault.point->api) && !is_fetch(fault.point->api) &&
+      !strikes_at_lookup(fault, scene.run().fault_free))
+    return true;
+  if (const Entry* notice = scene.rebalance_notice();
+      notice != nullptr && has_trait(fault.action, Trait::rebalances))
+    return scene.has_uncommitted_work(notice->process, notice->delivered_at.value_or(notice->at));
+  return !scene.in_flight().empty() ||
+         (scene.completion() != nullptr &&
+          any_in(scene.during(), [](const Entry& it) { return it.input_count > 0; }));
 }
 
 std::size_t largest_wave(const Scene& scene) {
@@ -88,6 +108,12 @@ std::string advice_on(const Evidence& run, const Fault& fault, const Scene* scen
   // Five records for each of the eight waves and two partitions, as in generated input.
   constexpr std::size_t records_needed = 80;
   const Postcondition& wanted = postcondition_of(fault.action);
+  if (is_shown && fault.is_at_file())
+    return "the stalled write had no record in it, and no file was seen to get one; if the records "
+           "go to a server, give it as --dependency";
+  if (scene == nullptr && fault.action == Action::poison)
+    return "no input record was recognized in such a request before it reached the server; give "
+           "each record an id of five characters or more";
   std::string text =
       is_shown ? "no record was in flight when the fault struck"
       : scene != nullptr
@@ -121,11 +147,14 @@ Reach judge_reach(const Evidence& run, const Faults& faults) {
     // Repeated kills feed the records of a burst in small waves.
     if (fault.action == Action::burst && has_trait(faults, Trait::kills_repeatedly)) continue;
     const Postcondition& wanted = postcondition_of(fault.action);
-    if (scene && has_trait(fault.action, Trait::is_held)) reach.held = hold_in(*scene);
+    if (scene && has_trait(fault.action, Trait::is_held) && waits_for_hold(faults))
+      reach.held = hold_in(*scene);
     if (scene) std::ranges::copy(scene->in_flight(), std::back_inserter(reach.in_flight));
     const bool is_shown = scene && wanted.is_shown(*scene);
     if (is_shown && has_met_work(*scene)) {
       reach.shown.emplace_back(wanted.name);
+      if (!puts_record_at_risk(*scene)) reach.idle.push_back(fault);
+      if (fault.is_at_file()) reach.stalled_file = scene->before().back()->stalled_file;
     } else if (reach.is_complete()) {
       reach.missed = is_shown ? "work-in-flight" : wanted.name;
       reach.can_try_harder = !scene || fault.action != Action::burst ||
@@ -137,6 +166,7 @@ Reach judge_reach(const Evidence& run, const Faults& faults) {
                                "--records needs {} records for a burst of {}; lower --burst if "
                                "fewer overfill the program's batches and queues",
                                run.burst_needed + records_around_burst, run.burst_needed);
+      reach.can_try_harder &= !is_shown || !fault.is_at_file();
     }
   }
   return reach;

@@ -28,7 +28,9 @@ struct Reach {
   std::string advice;              // what was missing, and what would reach it
   bool can_try_harder = true;
   std::optional<Held> held;
+  std::string stalled_file;
   std::vector<OffsetRange> in_flight;  // when the faults struck
+  Faults idle;  // those that put no record at risk, such as the restart of an idle program
 
   [[nodiscard]] bool is_complete() const { return missed.empty(); }
 };

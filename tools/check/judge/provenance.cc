@@ -61,6 +61,12 @@ const TopicRecord* Provenance::owner_of(std::string_view token) const {
              : nullptr;
 }
 
+bool Provenance::has_id(std::string_view text) const {
+  for (const std::string_view token : tokens_in(text))
+    if (owner_of(token) != nullptr) return true;
+  return false;
+}
+
 Provenance::Source Provenance::source_of(const Payload& payload) const {
   if (const TopicRecord* it = original_of(payload); it != nullptr && it->payload == payload)
     return {it, true};

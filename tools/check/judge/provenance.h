@@ -27,6 +27,8 @@ class Provenance {
   [[nodiscard]] const TopicRecord* original_of(const Payload& payload) const;
   // The record that has more in common with it than any other.
   [[nodiscard]] Source source_of(const Payload& payload) const;
+  // Whether the text has a long token that only one record has.
+  [[nodiscard]] bool has_id(std::string_view text) const;
   // For a request, which may have a whole batch.
   [[nodiscard]] std::set<const TopicRecord*> sources_in(std::string_view data) const;
 

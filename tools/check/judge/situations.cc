@@ -195,6 +195,22 @@ bool outlasted_retries(const Scene& scene) {
           scene.has_led_to_next() || scene.length() >= scene.run().options.hold_limit());
 }
 
+bool failing_record(const Scene& scene) {
+  if (scene.target() == nullptr || !scene.target()->poisoned) return false;
+  const std::optional<Scene> next = scene.next();
+  if (!next || !lasts_through(scene.fault(), next->fault())) return outlasted_retries(scene);
+  const bool was_refused = any_in(scene.after(), [](const Entry& it) {
+    return it.is_obstructed &&
+           (it.call.effect == Effect::refused || it.acks == 0 || (it.response && !it.succeeded()));
+  });
+  const TopicRecord& record = *scene.target()->poisoned;
+  bool is_unfinished = any_in(next->after(), [](const Entry& it) { return it.is_obstructed; });
+  for (const OffsetRange& it : next->in_flight())
+    is_unfinished |=
+        it.partition == record.partition && it.begin <= record.offset && record.offset < it.end;
+  return was_refused && is_unfinished;
+}
+
 bool failing_shutdown(const Scene& scene) {
   return scene.target() != nullptr && scene.target()->is_obstructed &&
          any_in(scene.during(), has_mark(Mark::ended)) && successor(scene);

@@ -11,8 +11,8 @@ using Test = bool(const Scene& scene);
 Test aborted_input, open_input, edited_fetch, position_deleted, backlog, busy, cold_start,
     successor, restart, kill, error, unknown_outcome, lost_session, lost_transaction,
     new_coordinator, new_leader, lost_broker, rebalance, zombie, slow_response, timeout,
-    outlasted_retries, failing_shutdown, late_end, unreplicated_write, blocked_restore,
-    kill_at_commit, kill_at_work;
+    outlasted_retries, failing_record, failing_shutdown, late_end, unreplicated_write,
+    blocked_restore, kill_at_commit, kill_at_work;
 bool compressed_input(const Scene& scene, protocol::CompressionType codec);
 
 }  // namespace fencepost::check::shows
@@ -29,6 +29,11 @@ inline constexpr Postcondition retries_outlasted{
     "the program's attempts failed until it committed past the record, sent it elsewhere or "
     "exited, or --hold ran out",
     shows::outlasted_retries};
+inline constexpr Postcondition record_kept_failing{
+    "record-kept-failing",
+    "the writes of one record failed until the program gave up or --hold ran out, or that record "
+    "was still unfinished at the next fault",
+    shows::failing_record};
 inline constexpr Postcondition open_transaction_met{
     "open-transaction-met", "the program fetched from its input while a transaction was open there",
     shows::open_input};

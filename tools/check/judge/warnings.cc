@@ -2,6 +2,7 @@
 
 #include "minibroker/config/adjusted_settings.h"
 #include "protocol/base/text.h"
+#include "tools/check/plan/record_trials.h"
 #include "tools/check/wire/exchange_names.h"
 
 namespace fencepost::check {
@@ -73,6 +74,22 @@ std::vector<std::string> notes_on_coverage(const Profile& profile, const Options
   if (profile.commits_from_checkpoint() && !options.is_source())
     notes.emplace_back(
         "the program keeps its position outside the consumer group, as in a checkpoint");
+  if (options.only.empty() && !options.is_source() && poison_trials(options, profile).empty() &&
+      (!profile.exchanges.empty() || !profile.written_topics.empty()))
+    notes.emplace_back(
+        "no record was made to fail alone (poison), because too few input records were recognized "
+        "in writes that can get an error response");
+  if (profile.files.with_records > stalled_files_max)
+    notes.push_back(
+        "only the first " + std::to_string(stalled_files_max) + " of " +
+        std::to_string(profile.files.with_records) +
+        " files with records were stalled; aim at another as in --only slow-kill:before:File/" +
+        std::to_string(stalled_files_max + 1));
+  if (!profile.files.refusal.empty())
+    notes.push_back(
+        "the system refused ptrace (" + profile.files.refusal +
+        "), so a program that commits offsets before its records are in a file can pass; allow "
+        "ptrace, for example with docker run --cap-add SYS_PTRACE, on Linux 5.3 or later");
   return notes;
 }
 

@@ -46,6 +46,7 @@ enum class Action {
   late_duplicate,
   slow_kill,
   outage,
+  poison,
   failing_restart,
   fail_leader,
   block_output,

@@ -68,6 +68,10 @@ Result<Point> parse_point(std::string text) {
   if (api != nullptr) {
     point.api = api->key;
     point.topic = detail;
+  } else if (target == file_target) {
+    point.dependency = target;
+    point.file = detail.empty() ? 1 : parse_number<int>(detail).value_or(0);
+    if (point.file < 1) return invalid_argument("files have numbers from 1, as in File/2");
   } else {
     point.dependency = target;
     point.exchange = detail;
@@ -77,7 +81,8 @@ Result<Point> parse_point(std::string text) {
 
 std::string describe_exchange(Action action, const Point& point) {
   if (point.dependency == file_target)
-    return fmt::format(" before its write number {} to a file", point.occurrence);
+    return fmt::format(" before its write number {} to file number {}", point.occurrence,
+                       point.file);
   const bool is_before = point.phase == Phase::before;
   std::string text =
       fmt::format(" {} {} {} {}", phase_name(point.phase), point.dependency,
@@ -102,7 +107,7 @@ Result<ErrorCode> parse_injected_error(const std::string& name, const Point& poi
 
 Result<Fault> parse_dependency_fault(Action action, const Point& point, const std::string& code) {
   if (point.dependency == file_target &&
-      (action != Action::slow_kill || point.phase != Phase::before || !point.exchange.empty()))
+      (action != Action::slow_kill || point.phase != Phase::before))
     return invalid_argument("the only fault at a file is slow-kill:before:File");
   if (!definition_of(action).points.at_dependency)
     return invalid_argument(
@@ -219,6 +224,26 @@ bool leads_to(const Fault& first, const Fault& next, const Profile& profile) {
          !profile.written_topics.contains(point.topic);
 }
 
+bool lasts_through(const Fault& first, const Fault& next) {
+  return first.action == Action::poison && !next.point &&
+         (next.action == Action::restart || next.action == Action::join ||
+          next.action == Action::kill);
+}
+
+bool waits_for_hold(const Faults& faults) {
+  for (auto it = faults.begin(); it != faults.end(); ++it)
+    if (has_trait(it->action, Trait::is_held) &&
+        (it + 1 == faults.end() || !lasts_through(*it, it[1])))
+      return true;
+  return false;
+}
+
+std::size_t records_per_write(Point point, const Profile& profile) {
+  point.occurrence = 1;
+  const auto found = profile.carriers.find(name_of(point));
+  return found == profile.carriers.end() ? 0 : found->second;
+}
+
 bool is_dependency_name(std::string_view name) {
   return !name.empty() && name.front() >= 'a' && protocol::find_api(name) == nullptr &&
          name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-") == std::string_view::npos;
@@ -240,6 +265,7 @@ std::string name_of(const Point& point) {
       point.dependency.empty() ? std::string(to_string(point.api)) : point.dependency;
   if (!point.topic.empty()) name += "/" + point.topic;
   if (!point.exchange.empty()) name += "/" + point.exchange;
+  if (point.file > 1) name += "/" + std::to_string(point.file);
   return point.occurrence > 1 ? fmt::format("{}@{}", name, point.occurrence) : name;
 }
 

@@ -27,6 +27,8 @@ struct Point {
   // If set, the point is an exchange with that dependency. It counts as a write, so `api` stays.
   std::string dependency = {};
   std::string exchange = {};  // empty: any
+  int file =
+      1;  // at file_target: which of the files with records, in the order of their first writes
   bool operator==(const Point&) const = default;
 };
 
@@ -68,6 +70,13 @@ bool strikes_at_lookup(const Fault& fault, const Profile& profile);
 
 // Whether `next` strikes at a write or an exchange that only the failures of `first` bring about.
 bool leads_to(const Fault& first, const Fault& next, const Profile& profile);
+
+// Whether `first` is a poison whose record keeps failing while `next` strikes.
+bool lasts_through(const Fault& first, const Fault& next);
+// Whether a fault of the trial lasts until the program gives up, or until --hold.
+bool waits_for_hold(const Faults& faults);
+// The most records that one write at that point had without faults; 0 if none are recognised there.
+std::size_t records_per_write(Point point, const Profile& profile);
 
 // Lower-case letters, digits, "_" and "-", from a letter on, and not the name of a request.
 bool is_dependency_name(std::string_view name);

@@ -1,5 +1,6 @@
 #include "tools/check/plan/plan.h"
 
+#include "tools/check/plan/record_trials.h"
 #include "tools/check/wire/exchange_names.h"
 
 namespace fencepost::check {
@@ -57,6 +58,7 @@ class Planner {
     for (const std::string& topic : profile_.written_topics) add_write_faults(topic);
     // After refused writes, a producer may have to exit before it can commit past their records.
     add_named("refuse=GROUP_AUTHORIZATION_FAILED:before:TxnOffsetCommit");
+    for (const Faults& it : poison_trials(options_, profile_)) add(it);
     add_lookup_trials();
     add_restore_trials();
     if (options_.is_quick) return std::move(trials_);
@@ -116,6 +118,8 @@ class Planner {
   // The faults of the writes to one dependency, on the main path or behind a failure.
   void add_write_faults(const std::vector<RecurringExchange>& exchanges) {
     add_quick_trials_at(exchanges);
+    for (const RecurringExchange& it : exchanges)
+      if (it.occurrence == 1 && carries_records(it)) add_at(it, Action::slow_kill, Phase::before);
     if (!options_.is_quick)
       for (const RecurringExchange& it : exchanges) add_every_fault_at(it);
   }
@@ -135,9 +139,11 @@ class Planner {
         add_here(fault);
     if (!matters) return;
     // The client retries NOT_ENOUGH_REPLICAS by itself. The others go to the application, which may
-    // stop at one and retry the other.
+    // stop at one and retry the other. A poison lasts just as long, with the second error.
     add_here("refuse=TOPIC_AUTHORIZATION_FAILED:before");
-    add_here("refuse=UNKNOWN_SERVER_ERROR:before");
+    const bool has_poison = options_.is_output(topic) && records_per_write(point, profile_) > 0;
+    if (!options_.is_quick || !has_poison || !options_.only.empty() || !options_.skip.empty())
+      add_here("refuse=UNKNOWN_SERVER_ERROR:before");
     const std::string burst = options_.is_source() || !revealing_.empty() ? "" : "burst+";
     add_here(burst + "refuse=NOT_ENOUGH_REPLICAS:before");
     add_here("kill:before");
@@ -148,15 +154,14 @@ class Planner {
     add_stalls(point);
   }
 
-  // While one write stalls, a timer or another worker may commit past it. The second write of a
-  // batch shows whether the first has led to a commit of the whole batch.
-  void add_stalls(Point point) {
+  void add_stalls(const Point& point) {
     if (options_.is_source() && point.dependency.empty()) return;
-    add({{Action::slow_kill, point}});
-    if (!revealing_.empty() || options_.is_source()) return;
-    ++point.occurrence;
-    add({{Action::slow_kill, point}});
-    add({{Action::burst}, {Action::slow_kill, point}});
+    if (!revealing_.empty() || options_.is_source()) return add({{Action::slow_kill, point}});
+    for (const Faults& it : stall_trials(point)) add(it);
+  }
+
+  [[nodiscard]] bool carries_records(const RecurringExchange& exchange) const {
+    return records_per_write(point_at(exchange, Phase::before), profile_) > 0;
   }
 
   // The stalls make this trial redundant, but a pattern in --only still finds it.
@@ -169,6 +174,9 @@ class Planner {
     constexpr std::ptrdiff_t leading_exchanges_max = 6;
     std::erase_if(chosen, [](const RecurringExchange& it) { return it.name == "BEGIN"; });
     if (chosen.empty()) return;
+    RecurringExchange last_write = chosen.back();
+    for (const RecurringExchange& it : chosen)
+      if (carries_records(it)) last_write = it;
     if (std::ssize(chosen) > leading_exchanges_max)
       chosen.erase(chosen.begin() + leading_exchanges_max, chosen.end() - 1);
     for (const Action action : {Action::disconnect, Action::kill}) {
@@ -176,7 +184,7 @@ class Planner {
       for (const RecurringExchange& it : chosen) add_at(it, action, Phase::after);
     }
     add_at(chosen.front(), Action::slow_kill, Phase::before);
-    add_stalls(point_at(chosen.back(), Phase::before));
+    add_stalls(point_at(last_write, Phase::before));
     if (profile_.may_overwrite || !revealing_.empty())
       add_retired("kill:before:" + name_of(point_at(chosen.front(), Phase::before)));
     add_at(chosen.front(), Action::disconnect, Phase::before);
@@ -275,18 +283,18 @@ class Planner {
       add_at(profile_.exchanges.front(), Action::block_output, Phase::before);
   }
 
-  // For a program that commits offsets apart from its work.
+  // Any member of a group may keep records at a rebalance. The other trials are for a program that
+  // commits offsets apart from its work.
   void add_service_trials() {
-    if (profile_.sends(ApiKey::end_txn) && !profile_.sends(ApiKey::offset_commit) &&
-        !profile_.is_share_consumer())
-      return;
-    add_named("busy+restart");
+    const bool commits_apart = !profile_.sends(ApiKey::end_txn) ||
+                               profile_.sends(ApiKey::offset_commit) ||
+                               profile_.is_share_consumer();
+    if (commits_apart) add_named("busy+restart");
     add_named("busy+join");
+    if (!commits_apart) return;
     add_retired("burst+kill:before:Produce");
     if (options_.is_ordered) add_named("error=NOT_ENOUGH_REPLICAS:before:Produce");
-    if (options_.judges_outside_state() && !profile_.committed_topics.empty() &&
-        std::ranges::none_of(profile_.exchanges, may_write, &RecurringExchange::name))
-      add_stalls({.dependency = file_target});
+    for (const Faults& it : file_trials(options_, profile_)) add(it);
   }
 
   // Other programs get these faults at their writes.

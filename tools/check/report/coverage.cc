@@ -113,41 +113,96 @@ Sentences events_of(const std::function<bool(Action)>& is_chosen) {
   return events;
 }
 
-Sentences survived_events(const CheckResult& result) {
-  return events_of([&](Action action) {
-    if (is_unproved(result, action)) return false;
-    return std::ranges::any_of(result.trials, [&](const TrialResult& it) {
-      // Repeated kills feed the records of a burst in small waves.
-      return it.status == Status::passed && has_action(it.faults, action) &&
-             (action != Action::burst || !has_trait(it.faults, Trait::kills_repeatedly));
-    });
-  });
+// Whether the trial is meant to show that event. Repeated kills feed the records of a burst in
+// small waves.
+bool aims_at(const TrialResult& trial, Action action) {
+  return has_action(trial.faults, action) &&
+         (action != Action::burst || !has_trait(trial.faults, Trait::kills_repeatedly));
+}
+
+// Whether the trial was judged after that fault had put a record at risk.
+bool has_tested(const CheckResult& result, const TrialResult& trial, Action action) {
+  if (trial.status >= Status::inconclusive || !aims_at(trial, action) ||
+      is_unproved(result, action))
+    return false;
+  // Right output without the poisoned record shows only that its loss cannot be seen.
+  if (action == Action::poison) return trial.poisoned && trial.poisoned->fate < RecordFate::skipped;
+  return std::ranges::count(trial.faults, action, &Fault::action) >
+         std::ranges::count(trial.reach.idle, action, &Fault::action);
+}
+
+// How the trials that aim at one event have ended.
+struct EventTally {
+  std::size_t survived = 0;
+  std::size_t excused = 0;  // as a hole in Kafka or a defect of the client
+  std::size_t missed = 0;   // not reached, or not possible
+  Duration longest_hold{};
+};
+
+EventTally tally_of(const CheckResult& result, std::string_view event) {
+  EventTally tally;
+  for (const TrialResult& trial : result.trials) {
+    bool is_aimed = false;
+    bool is_tested = false;
+    for (const Fault& it : trial.faults) {
+      if (definition_of(it.action).event != event) continue;
+      is_aimed |= aims_at(trial, it.action);
+      is_tested |= has_tested(result, trial, it.action);
+    }
+    if (is_aimed && trial.status >= Status::not_reached) ++tally.missed;
+    if (is_tested) ++(trial.status == Status::passed ? tally.survived : tally.excused);
+    if (is_tested && trial.status == Status::passed && trial.reach.held)
+      tally.longest_hold = std::max(tally.longest_hold, trial.reach.held->duration);
+  }
+  return tally;
 }
 
 Sentences survived(const CheckResult& result) {
-  Duration longest{};
-  for (const TrialResult& it : result.trials)
-    if (it.status == Status::passed && it.reach.held && !has_action(it.faults, Action::open_state))
-      longest = std::max(longest, it.reach.held->duration);
-  Sentences events = survived_events(result);
-  for (std::string& it : events)
+  Sentences events;
+  for (std::string it : events_of([](Action) { return true; })) {
+    const EventTally tally = tally_of(result, it);
     if (it == definition_of(Action::burst).event)
       it += fmt::format(" of {} records (--burst)", result.burst_records);
-    else if (it == definition_of(Action::outage).event && longest >= std::chrono::seconds(1))
-      it += fmt::format(" of up to {:.0f} s (--hold)", to_seconds(longest));
+    else if (it == definition_of(Action::outage).event &&
+             tally.longest_hold >= std::chrono::seconds(1))
+      it += fmt::format(" of up to {:.0f} s (--hold)", to_seconds(tally.longest_hold));
+    if (tally.missed > 0)
+      it = fmt::format("some {} ({} of {} trials)", it, tally.survived,
+                       tally.survived + tally.missed);
+    if (tally.survived > 0) events.push_back(it);
+  }
   return events.empty() ? events : Sentences{join(events, ", ")};
 }
 
+// The summary has one trial for each write. A poison alone comes first, and lasts longest.
+Sentences poisoned_records(const CheckResult& result, bool is_summary) {
+  Sentences lines;
+  std::set<std::string> writes;
+  for (const TrialResult& it : result.trials) {
+    if (it.status != Status::passed || !it.poisoned) continue;
+    const Fault& poison = *std::ranges::find(it.faults, Action::poison, &Fault::action);
+    if (writes.insert(name_of(Faults{poison})).second || !is_summary ||
+        it.poisoned->fate == RecordFate::unknown)
+      lines.push_back(describe(*it.poisoned) + " (" + it.name + ")");
+  }
+  return lines;
+}
+
+// A log with ids looks like data, so the user must be able to see that the data is among them.
+Sentences stalled_files(const CheckResult& result) {
+  std::set<std::string> names;
+  for (const TrialResult& it : result.trials)
+    if (it.status == Status::passed && !it.reach.stalled_file.empty())
+      names.insert(it.reach.stalled_file);
+  return names.empty() ? Sentences() : Sentences{join(names, ", ")};
+}
+
 Sentences untested(const CheckResult& result) {
-  const Sentences met = survived_events(result);
   const Sentences inapplicable = inapplicable_faults(result);
   Sentences parts = events_of([&](Action it) {
-    return std::ranges::count(met, definition_of(it).event) == 0 &&
-           std::ranges::count(inapplicable, name_of(it)) == 0 &&
-           std::ranges::none_of(result.trials, [&](const TrialResult& trial) {
-             return trial.status < Status::inconclusive && has_action(trial.faults, it) &&
-                    !is_unproved(result, it);
-           });
+    const EventTally tally = tally_of(result, definition_of(it).event);
+    return tally.survived + tally.excused == 0 &&
+           std::ranges::count(inapplicable, name_of(it)) == 0;
   });
   if (!parts.empty()) parts = {join(parts, ", ")};
   if (const Sentences requests = untried_requests(result); !requests.empty())
@@ -157,8 +212,11 @@ Sentences untested(const CheckResult& result) {
   if (const std::size_t count = result.unselected_count(); count > 0)
     parts.push_back(fmt::format("{} trial{} left out by {}", count, count == 1 ? "" : "s",
                                 join(options, " and ")));
-  if (const std::size_t count = result.count(Status::skipped); count > 0)
-    parts.push_back(fmt::format("{} not possible here", count));
+  std::map<std::string, Sentences> impossible;
+  for (const TrialResult& it : result.trials)
+    if (it.status == Status::skipped) impossible[it.reason].push_back(it.name);
+  for (const auto& [reason, names] : impossible)
+    parts.push_back(first_few(names, 1) + ": " + reason);
   return parts.empty() ? parts : Sentences{join(parts, "; ")};
 }
 
@@ -167,8 +225,11 @@ Sentences untested(const CheckResult& result) {
 std::vector<ProofSection> summary_sections(const CheckResult& result) {
   Sentences missed = unreached(result, 1);
   missed.resize(std::min<std::size_t>(missed.size(), 2));
-  return {
-      {"Survived", survived(result)}, {"Not reached", missed}, {"Not tested", untested(result)}};
+  return {{"Survived", survived(result)},
+          {"Poison record", poisoned_records(result, true)},
+          {"Stalled files", stalled_files(result)},
+          {"Not reached", missed},
+          {"Not tested", untested(result)}};
 }
 
 Sentences untried_faults(const CheckResult& result) {
@@ -209,9 +270,14 @@ std::vector<ProofSection> proof_sections(const CheckResult& result) {
   if (!requests.empty())
     requests = {fmt::format("{}; aim at one as in --only outage:before:{}", first_few(requests, 24),
                             requests.front())};
-  return {{"Proved", proved(result)},         {"Held", held_faults(result)},
-          {"Not reached", unreached(result)}, {"You skipped", left_out(result)},
-          {"No fault at", requests},          {"Do not apply", inapplicable(result)}};
+  return {{"Proved", proved(result)},
+          {"Held", held_faults(result)},
+          {"Poison record", poisoned_records(result, false)},
+          {"Stalled files", stalled_files(result)},
+          {"Not reached", unreached(result)},
+          {"You skipped", left_out(result)},
+          {"No fault at", requests},
+          {"Do not apply", inapplicable(result)}};
 }
 
 }  // namespace fencepost::check

@@ -44,6 +44,13 @@ ordered_json trial_json(const TrialResult& trial) {
                       {"until", name_of(held->end)}};
   if (!trial.restart_reasons.empty()) object["restarts"] = trial.restart_reasons;
   if (!trial.early_commit.empty()) object["early_commit"] = trial.early_commit;
+  if (const std::optional<PoisonedRecord>& it = trial.poisoned) {
+    object["poison"] = {{"record", place_text(it->record)},
+                        {"fate", name_of(it->fate)},
+                        {"refusals", it->refusals},
+                        {"overtaken_by", it->overtakers}};
+    if (!it->sent_to.empty()) object["poison"]["sent_to"] = it->sent_to;
+  }
   if (trial.dead_letters > 0) object["dead_letters"] = trial.dead_letters;
   if (trial.replay.empty()) return object;
   object["summary"] = trial_summary(trial);

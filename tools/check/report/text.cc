@@ -247,6 +247,7 @@ std::string trial_details(const TrialResult& trial) {
   if (!trial.early_commit.empty())
     text += labelled("Killed", {"when it had committed past " + trial.early_commit +
                                 ", which it had yet to write"});
+  if (trial.poisoned) text += labelled("Poison record", wrapped(describe(*trial.poisoned)));
   Faults missed = trial.faults;
   for (const Fault& it : trial.injected) missed.erase(std::ranges::find(missed, it));
   if (!missed.empty()) text += labelled("Not injected", {name_of(missed)});
@@ -281,6 +282,8 @@ std::string verdict_line(const CheckResult& result) {
   if (const std::size_t count = result.count(Status::not_reached); count > 0)
     exceptions.push_back("the fault did not reach the program in " + std::to_string(count) +
                          " more");
+  if (!result.profile.files.refusal.empty())
+    exceptions.emplace_back("ptrace was refused, so writes to files were not tested");
   const std::size_t passed = result.count(Status::passed);
   return (passed == 0 ? "PASS: no trial blames the program"
                       : "PASS: the output was right in " + counted(passed, "trial")) +

@@ -159,7 +159,7 @@ void Testbed::feed_records(std::size_t count, WaveMode mode, Duration lag,
     ++feed_.waves;
   }
   if (incidents_.failure) return;
-  if (!flow_ && standing().is_settled()) touched_.clear();
+  check_settled();
   for (const TopicRecord& it : wave.records) touched_.emplace(it.partition, it.payload.key);
   if (!setup_.options.is_source())
     note(EntryKind::input, "", fmt::format("input records: {}", wave.records.size())).input_count =
@@ -265,8 +265,14 @@ bool Testbed::wait_until(const Condition& condition) {
   return false;
 }
 
+bool Testbed::check_settled() {
+  const bool is_settled = standing().is_settled();
+  if (is_settled && !flow_) touched_.clear();
+  return is_settled;
+}
+
 bool Testbed::settle() {
-  if (!wait_until([this] { return standing().is_settled(); })) return false;
+  if (!wait_until([this] { return check_settled(); })) return false;
   commits_.has_lagged |= feed_.records > 0 && feed_.has_output && !ledger_.are_offsets_complete();
   return true;
 }

@@ -30,6 +30,7 @@ struct RunSetup {
   std::atomic<const char*>* awaited = nullptr;  // gets awaited_event(), for another thread
   bool kills_at_early_commit = false;
   bool has_unknown_keys = false;  // any record may overwrite the output of any other
+  bool watches_files = false;     // in a fault-free run
 };
 
 // What has ended a run, or made the testbed restart the program.
@@ -86,8 +87,6 @@ class Testbed {
   // The same from a spare wave. It stops ahead of a record that could overwrite one which the fault
   // may have damaged.
   void feed_untouched(std::size_t count);
-  // Declares that the next fault aims only at input from now on.
-  void forget_touched_keys() { touched_.clear(); }
   void feed_rest();
   // The remaining waves are never fed.
   void end_input();
@@ -140,6 +139,8 @@ class Testbed {
   void kill_at_early_commit();
   bool holds(const SharedEntry& entry, Phase phase);
   void step(Duration wait = milliseconds(50));
+  // Whether the program is done with its input. Later input may then have those keys again.
+  bool check_settled();
   void refresh();
   bool knows_cluster_state();
   bool has_read_all();

@@ -102,13 +102,54 @@ void pause_after(const Wave& wave, Testbed& bed) {
   bed.wait_at_most(10ms);
 }
 
+// Learns which files a fault-free run writes. Tracing slows the program down, so it covers only the
+// last waves.
+class FileWatch {
+ public:
+  explicit FileWatch(Testbed& testbed)
+      : bed_(testbed), writes_(testbed.early_commits().provenance()) {}
+
+  void start_if_due() {
+    constexpr std::size_t watched_waves = 3;
+    if (!bed_.setup().watches_files || tracer_ || bed_.fed().records == 0 ||
+        bed_.waves_left() > watched_waves)
+      return;
+    // As after the warm-up of a trial, the files that last must not be empty any more.
+    if (!bed_.ledger().has_observed_change()) bed_.settle();
+    if (!bed_.wait_until([this] { return bed_.view(Slot::a).has_connected; })) return;
+    tracer_.emplace(bed_.supervisor().process_group(Slot::a), bed_.setup().deployment.folder,
+                    [this](const tools::FileWrite& it) {
+                      writes_.note(it);
+                      return false;
+                    });
+  }
+
+  void stop() {
+    if (tracer_) refusal_ = tracer_->refusal();
+    tracer_.reset();
+  }
+
+  [[nodiscard]] WrittenFiles files() const {
+    WrittenFiles found = writes_.learn(bed_.ledger().output()[observed_topic]);
+    if (refusal_) found.refusal = refusal_.message();
+    return found;
+  }
+
+ private:
+  Testbed& bed_;
+  FileWrites writes_;
+  std::error_code refusal_;
+  std::optional<tools::WriteStall> tracer_;
+};
+
 // Feeds the input of a fault-free run, and waits for the end of its output. False after a stall.
-bool feed_and_measure(Testbed& bed, Throughput& throughput) {
+bool feed_and_measure(Testbed& bed, Throughput& throughput, FileWatch& watch) {
   const Input& input = bed.setup().input;
   std::size_t backlog = 0;
   Duration since{};
   bool commits_input = false;
   for (const Wave& wave : input) {
+    watch.start_if_due();
     bed.feed();
     if (backlog == 0) since = bed.supervisor().now();
     backlog += wave.records.size();
@@ -120,6 +161,7 @@ bool feed_and_measure(Testbed& bed, Throughput& throughput) {
       throughput.note_batch(backlog, bed.standing().worked_until() - since);
     backlog = 0;
   }
+  watch.stop();
   const bool is_done =
       bed.wait_until([&] { return is_fault_free_output_final(bed.standing(), commits_input); });
   throughput.note_batch(backlog, bed.standing().worked_until() - since);
@@ -278,7 +320,8 @@ Run run_fault_free(const RunSetup& setup) {
   }
   bed.supervisor().start(Slot::a);
   Throughput throughput;
-  Run run = feed_and_measure(bed, throughput) ? Run() : stalled_run(bed);
+  FileWatch watch(bed);
+  Run run = feed_and_measure(bed, throughput, watch) ? Run() : stalled_run(bed);
   shut_down(bed, run);
   run.profile.wave_time = throughput.wave_time();
   run.profile.record_time = throughput.record_time();
@@ -289,6 +332,8 @@ Run run_fault_free(const RunSetup& setup) {
       bed.early_commits().is_traced() && !run.profile.commits_from_checkpoint() &&
       std::ranges::all_of(run.profile.own_topics(),
                           [&](const std::string& it) { return run.profile.may_commit(it); });
+  run.profile.carriers = bed.early_commits().carriers();
+  if (setup.watches_files) run.profile.files = watch.files();
   run.profile.runs_on_jvm = bed.supervisor().has_started_jvm();
   return run;
 }
@@ -319,8 +364,9 @@ Run run_trial(const RunSetup& setup, const Faults& faults, const Judge& judge) {
     bed.end_input();
     ended_after = bed.fed().records;
   };
+  std::optional<Obstruction> poison;
   for (std::size_t index = 0; index < faults.size(); ++index) {
-    const Injection injection = inject(bed, faults, index, before_more_input);
+    const Injection injection = inject(bed, faults, index, poison, before_more_input);
     is_fully_injected &= injection == Injection::complete;
     if (injection != Injection::none) injected.push_back(faults[index]);
   }

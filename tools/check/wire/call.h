@@ -28,6 +28,8 @@ struct Call {
   std::string data = {};     // the rest of the request, in which a record may be recognised
   std::string status = {};   // an HTTP status, an error code, or a command tag
   Effect effect = Effect::done;
+  bool is_abandoned = false;  // the client has closed its connection while the request was held
+  bool is_partial = false;    // the client is still sending `data`
 };
 
 }  // namespace fencepost::check

@@ -59,6 +59,9 @@ bool HttpSession::read(bool is_request, std::string& unread, Pieces& pieces) {
     else if (const std::string_view head = rest.substr(0, http_head_size(rest)); !head.empty())
       piece = is_request ? read_request_head(head) : read_response_head(head);
     if (piece.bytes.empty()) break;
+    piece.is_partial = is_request && stream.stage != Stage::head &&
+                       stream.stage != Stage::foreign &&
+                       !http_headers(piece.call.head).contains("expect");
     rest.remove_prefix(piece.bytes.size());
     pieces.push_back(std::move(piece));
   }

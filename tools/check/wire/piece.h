@@ -25,6 +25,7 @@ struct Piece {
   // For a database: where the first statement that can fail starts in `bytes`.
   std::optional<std::size_t> conflict_at = {};
   bool precedes_body = false;  // an HTTP head whose body follows without a wait for the server
+  bool is_partial = false;     // more of its HTTP request follows without such a wait
 
   // A batch is named by its first three kinds of statement.
   void add_name(const std::string& statement) {
