@@ -80,6 +80,16 @@ def upsert_sink(traits, options, code, row="$1", keys=10):
         return api_service(traits, f"--records {records.name} {options}", code, newest)
 
 
+def archiver(traits, options, code, wrapper=()):
+    observe = "ls {shared} | grep -v log" if "names" in traits else "gzip -dcf {shared}/rows"
+    command = [*wrapper, FENCEPOST, "check", "--input=in", "--compare=at-least-once", "--keep-going", "--observe", observe]
+    return run([*command, *shlex.split(options), "--", *app("archiver", *traits.split())], code)
+
+
+def fates(report):
+    return [it["poison"]["fate"] for it in report["trials"]]
+
+
 def causes(report):
     return [it["cause"]["id"] if "cause" in it else it["status"] for it in report["trials"]]
 
@@ -163,6 +173,60 @@ def case_stalled_file():
     """Its commit timer covers unwritten records for only a moment, unless the write stalls."""
     [trial] = design("timer", "--only slow-kill:before:File", 1, "polled")["trials"]
     assert trial["cause"]["id"] == "effect-missing", trial
+
+
+def case_file_behind_log():
+    report = json.loads(archiver("early logs-ids", "--json --only 'slow-kill*File*' --skip '*@2'", 1))
+    assert statuses(report) == {"slow-kill:before:File": "passed", "slow-kill:before:File/2": "violation"}, report
+
+
+def long_files_with_records():
+    options = "--json --only 'slow-kill*File*' --skip '*@2'"
+    for traits, code, cause in ("early", 1, "effect-missing"), ("early gzip", 1, "effect-missing"), ("", 0, "passed"), ("names", 3, "not_reached"):
+        assert causes(json.loads(archiver(traits, options, code))) == [cause], traits
+
+
+def long_refused_ptrace():
+    text = archiver("early", "--only 'slow-kill*' --only kill:after:Fetch", 0, [sys.executable, str(HERE / "without_ptrace.py")])
+    assert "ptrace was refused" in text.splitlines()[0] and "SYS_PTRACE" in text and "some crashes (1 of 3 trials)" in text, text
+
+
+def case_poisoned_record():
+    """In the outage, the later records fail too, so no commit passes the first."""
+    report = api_service("passes-failed", "--only 'failing-restart*' --only 'poison*+restart'", 1)
+    [failed] = (it for it in report["trials"] if it["status"] == "violation")
+    assert failed["poison"]["fate"] == "skipped" and len(failed["findings"]) == 1, report
+
+
+def long_fates_of_poisoned_record():
+    only = "--hold 5s --only 'poison*' --skip '*+*:*'"
+    for report in service("", only, 0), upsert_sink("late-body", only, 0):
+        assert causes(report) == ["passed"] * 4 and fates(report)[0] == "blocking", report
+    report = api_service("parked", f"--dead-letter parked {only}", 0)
+    assert causes(report) == ["passed"] * 4 and fates(report)[0] == "dead_letter" and report["trials"][0]["dead_letters"] == 1, report
+    only = "--hold 5s --only poison=500:before:api"
+    assert fates(api_service("retry", f"--topic retry {only}", 0)) == ["retried"]
+    assert fates(upsert_sink("gives-up", only, 1)) == ["skipped"]
+
+
+def long_dead_letter_of_poisoned_relay():
+    report = service("parks-refused", "--dead-letter parked --only poison=UNKNOWN_SERVER_ERROR:before:Produce", 0)
+    assert fates(report) == ["dead_letter"] and report["trials"][0]["poison"]["refusals"] == 1, report
+
+
+def long_retry_loop_after_rebalance():
+    assert "lost" in api_service("polls-in-retry", "--only 'poison*+join'", 1)["summary"]
+
+
+def long_buffer_kept_between_transactions():
+    options = ["--wrong=9231", "--depths=quick", "--options=--only busy+*"]
+    assert "keeps-buffer-at-revoke" in run([relay()[0], "-B", str(HERE / "generated/measure.py"), FENCEPOST, *options], 0)
+
+
+def long_poisoned_batch_of_upserts():
+    """Each write has all the records of a partition, so only new input can pass the failing one."""
+    options = ["--wrong=10038", "--depths=quick", "--options=--only poison*+join"]
+    assert "passes-record-at-revoke" in run([relay()[0], "-B", str(HERE / "generated/measure.py"), FENCEPOST, *options], 0)
 
 
 def case_commit_during_retries():
@@ -415,6 +479,14 @@ def long_rare_rewind():
     """A repetition would pass, as after librdkafka's race, but this rewind is the program's own."""
     report = report_of("--only kill:after:EndTxn", app("quirks", f"rewind={Path('has-rewound').absolute()}"), 1)
     assert causes(report) == ["reset-despite-offset"], report
+
+
+def long_duplicates_by_client_defect():
+    """The history of librdkafka's race excuses duplicates, unless they repeat or the check is strict."""
+    for file, options, status in ("once", "", "client_defect"), ("strict", "--strict", "violation"), ("", "", "violation"):
+        program = app("quirks", f"late-reset={file and Path(file).absolute()}")
+        [trial] = report_of(f"{options} --only freeze:after:OffsetFetch", program, int(status == "violation"))["trials"]
+        assert (trial["status"], trial["cause"]["id"], trial["findings"][0]["kind"]) == (status, "reset-despite-offset", "duplicated"), trial
 
 
 def long_order_after_refused_batch():

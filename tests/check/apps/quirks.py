@@ -6,6 +6,7 @@ changelog       writes and subscribes to topic `changelog`, but commits no offse
 crash           cannot start a second time
 json            expects JSON orders
 late-init       reads its offsets before InitProducerId, and its input without a group
+late-reset=FILE imitates a race of librdkafka: it rewinds like `rewind`, if it found no offsets at its start; without FILE, every time
 latest          starts at the end of the log, and adds the time to its output
 login=PASSWORD  logs in with SASL as alice
 port=NUMBER     listens on that port
@@ -32,10 +33,22 @@ if "login" in QUIRKS:
     CLUSTER |= {"sasl.username": "alice", "sasl.password": QUIRKS["login"]}
 
 
-def rewind_once(consumer, partitions):
-    if not Path(QUIRKS["rewind"]).exists() and all(it.offset > 0 for it in consumer.committed(partitions, 60)):
-        Path(QUIRKS["rewind"]).touch()
+def rewind_once(consumer, partitions, file):
+    if not Path(file).exists() and all(it.offset > 0 for it in consumer.committed(partitions, 60)):
+        Path(file).touch()
         consumer.assign([TopicPartition("in", it.partition, OFFSET_BEGINNING) for it in partitions])
+
+
+def subscribe_with_late_reset(consumer):
+    is_pending = all(it.offset < 0 for it in consumer.committed([TopicPartition("in", 0), TopicPartition("in", 1)], 60))
+
+    def on_assign(_, partitions):
+        nonlocal is_pending
+        if is_pending:
+            rewind_once(consumer, partitions, QUIRKS["late-reset"] or os.environ["TMPDIR"] + "/has-rewound")
+        is_pending = False
+
+    consumer.subscribe(["in"], on_assign=on_assign)
 
 
 def start_consumer():
@@ -46,7 +59,9 @@ def start_consumer():
         committed = consumer.committed([TopicPartition("in", 0), TopicPartition("in", 1)], 60)
         consumer.assign([TopicPartition("in", it.partition, max(it.offset, OFFSET_BEGINNING)) for it in committed])
     elif "rewind" in QUIRKS:
-        consumer.subscribe(["in"], on_assign=rewind_once)
+        consumer.subscribe(["in"], on_assign=lambda *it: rewind_once(*it, QUIRKS["rewind"]))
+    elif "late-reset" in QUIRKS:
+        subscribe_with_late_reset(consumer)
     else:
         consumer.subscribe(["in", "changelog"] if "changelog" in QUIRKS else ["in"])
     return consumer
@@ -73,7 +88,7 @@ def copy(records, producer, consumer, plain):
 
 def main():
     listener = socket.create_server(("127.0.0.1", int(QUIRKS["port"]))) if "port" in QUIRKS else None
-    producer = Producer(CLUSTER | {"transactional.id": "quirks"})
+    producer = Producer(CLUSTER | {"transactional.id": "quirks" + os.environ["FENCEPOST_INSTANCE"] * ("late-reset" in QUIRKS)})
     producer.list_topics("out", 60)
     marker = Path(os.environ["TMPDIR"], "has-started")
     is_first_start = not marker.exists()

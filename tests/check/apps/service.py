@@ -8,6 +8,7 @@ filter          leaves out the values that 7 divides
 gapless         lets the producer stop at the first batch that fails
 inbox           posts a record to /inbox after a failed call
 late-body       sends the body of a call 5 ms after its headers
+parks-refused   sends a record to topic `parked` if `out` refuses it
 retry, parked   moves a record to that topic after a failed call; it reads `retry` 6 seconds later
 schema          only looks up a schema in `api`, once, and copies records to `out`
 slow            takes half a second for a record
@@ -27,6 +28,8 @@ ignores-errors  does not look at the results of its sends, or of its calls to /i
 impatient       commits after a flush that has timed out
 late-reports    sends one record at a time, and reads the delivery reports 3 seconds later
 new-key         retries its charge with a new idempotency key
+passes-failed   stops retrying a record at SIGTERM, and commits each later one that succeeds
+polls-in-retry  pauses its partitions and polls between two attempts; it drops what it gets after a rebalance
 quits-early     stops retrying or waiting at SIGTERM, and commits
 skips-4xx       takes every 4xx status but 429 for a bad record
 uncommitted     reads with read_uncommitted
@@ -128,6 +131,34 @@ def send(producer, records):
             return
 
 
+def post_until_sigterm(record):
+    while not post("charge", record, False):
+        if STOPPING.wait(0.2):
+            return False
+    return True
+
+
+def post_while_polling(consumer, records):
+    for it in records:
+        if post("charge", it, False):
+            continue
+        consumer.pause(consumer.assignment())
+        while not post("charge", it, False):
+            time.sleep(0.3)
+            consumer.consume(100, 0)
+        consumer.resume(consumer.assignment())
+
+
+def send_or_park(producer, record):
+    errors = []
+    for topic in "out", "parked":
+        producer.produce(topic, record.value(), record.key(), on_delivery=lambda error, _: errors.append(error))
+        producer.flush()
+        if not errors[-1]:
+            return
+    os._exit(1)
+
+
 def drain_spool():
     for path in sorted(SPOOL.glob("*.record")):
         handle(SimpleNamespace(value=path.stem.encode, topic=lambda: "in"))
@@ -148,6 +179,8 @@ def serve(topic):
     def on_revoke(*_):
         if waiting and "drops-buffer" in TRAITS:
             consumer.commit(asynchronous=False)
+        if "polls-in-retry" in TRAITS:
+            consumer.resume(consumer.assignment())  # the Java consumer forgets its pauses here
         waiting.clear()
 
     consumer.subscribe([topic], on_revoke=on_revoke)
@@ -160,6 +193,16 @@ def serve(topic):
                 for it in waiting:
                     (SPOOL / f"{it.value().decode()}.record").touch()
                 consumer.commit(asynchronous=False)
+            elif "polls-in-retry" in TRAITS:
+                post_while_polling(consumer, list(waiting))
+                consumer.commit()
+            elif "parks-refused" in TRAITS:
+                for it in waiting:
+                    send_or_park(producer, it)
+                consumer.commit(asynchronous=False)
+            elif "passes-failed" in TRAITS:
+                for it in filter(post_until_sigterm, waiting):
+                    consumer.commit(it, asynchronous=False)
             elif "drops-batch" not in TRAITS or all(post("charge", it, False) for it in waiting):
                 send(producer, waiting)
                 consumer.commit(asynchronous=False)

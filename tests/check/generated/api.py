@@ -1,7 +1,7 @@
 """The HTTP server of the generated services.
 
 POST /rows/RUN appends to the file RUN, once for each idempotency key. That file is also the table of an outbox:
-GET /pending/RUN/COUNT lists its first rows, and POST /done/RUN deletes rows. Any other GET returns a schema.
+GET /pending/RUN/COUNT lists its first rows, and POST /done/RUN deletes rows. POST /search only reads. Any other GET returns a schema.
 """
 
 import contextlib
@@ -33,6 +33,7 @@ class Api(socketserver.ThreadingTCPServer):
         self.folder, self.address = folder, f"127.0.0.1:{self.server_address[1]}"
         self.keys, self.lock = set(), threading.Lock()
         self.refused_method, self.status, self.loses_response, self.loses_request = None, 503, False, False
+        self.refused_value = None
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
     def __exit__(self, *_):
@@ -45,7 +46,9 @@ class Api(socketserver.ThreadingTCPServer):
     def respond(self, method, path, body):
         """Returns nothing to close the connection."""
         _, resource, *words = path.split("/")
-        if method == self.refused_method:
+        if resource == "search":
+            return b"HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"
+        if method == self.refused_method or self.refused_value in body.split():
             return b"HTTP/1.1 %d Refused\r\nContent-Length: 0\r\n\r\n" % self.status
         if method == "POST" and self.loses_request:
             self.loses_request = False

@@ -28,7 +28,7 @@ class Bench:
         self.observer.close()
 
     def start(self, name="a"):
-        variables = {"SHARED": str(self.folder), "RUN": "rows", "INSTANCE": name, "API": self.api.address, "REGISTRY": self.api.address}
+        variables = {"SHARED": str(self.folder), "RUN": "rows", "INSTANCE": name} | dict.fromkeys(["API", "REGISTRY", "SEARCH"], self.api.address)
         environment = {f"FENCEPOST_{key}": value for key, value in variables.items()}
         environment |= {"BOOTSTRAP_SERVERS": self.cluster.bootstrap_servers, "BREAKPOINTS": str(self.folder) if name == "a" else ""}
         with (self.folder / f"{name}.log").open("a") as log:

@@ -17,6 +17,7 @@ Mistake = namedtuple("Mistake", "kinds trigger causes needs", defaults=[{}])
 EARLY = "offsets-ahead-of-output effect-missing offsets-before-effect unacknowledged-output"
 IGNORED = "gave-up error-ignored request-lost unacknowledged-output"
 STALE = "state-not-restored"
+PATIENT = {"on_failure": "retry", "has_dead_letters": False, "has_lookup": False}
 MISTAKES = {
     "commits-first": Mistake(PLAIN, "kill_before_write", EARLY),
     "commits-whole-buffer": Mistake(PLAIN, "kill_before_second_chunk", EARLY, {"threads": 0}),
@@ -56,6 +57,15 @@ MISTAKES = {
     "stores-all-positions": Mistake(PLAIN, "kill_before_second_chunk", EARLY, {"threads": 0, "commit": "timer"}),
     "reads-uncommitted": Mistake(("relay", "api", "file"), "abort_input", "read-uncommitted"),
 }
+# These show only if one record fails while later ones succeed.
+PASSING = {
+    "passes-record-at-shutdown": Mistake(CALLERS, "stop_behind_failing_record", IGNORED, PATIENT),
+    "passes-record-at-revoke": Mistake(CALLERS, "join_behind_failing_record", IGNORED, PATIENT),
+    "passes-record-in-retry": Mistake(CALLERS, "kill_behind_failing_record", EARLY, PATIENT),
+}
+MISTAKES |= PASSING
+# Tests and known misses name seeds below this one. Those have neither these mistakes, nor logs or searches.
+FIRST_FULL_SEED = 10000
 
 
 def draw(seed, is_wrong):
@@ -68,7 +78,9 @@ def draw(seed, is_wrong):
     def spread(low, high):
         return float(f"{low * (high / low) ** source.random():.2g}")
 
-    mistake = list(MISTAKES)[seed % len(MISTAKES)] if is_wrong else None
+    is_full = seed >= FIRST_FULL_SEED
+    names = [it for it in MISTAKES if is_full or it not in PASSING]
+    mistake = names[seed % len(names)] if is_wrong else None
     kinds = MISTAKES[mistake].kinds if mistake else [KINDS[seed % len(KINDS)]]
     design = SimpleNamespace(
         mistake=mistake,
@@ -102,6 +114,8 @@ def draw(seed, is_wrong):
         has_records=pick(False, True),  # its author supplies the input
         key_count=int(spread(5, 40)),  # in that input
         splits_partitions=pick(False, True),  # a write has the records of only one
+        log=is_full and pick(None, "counts", "ids"),  # what it writes to a log file about each chunk
+        search=is_full and pick(*[None] * 6, "keys", "ids"),  # what it sends in a POST that only reads, before each write
     )
     vars(design).update(MISTAKES[mistake].needs if mistake else {})
     reconcile(design)
@@ -121,7 +135,9 @@ def reconcile(design):
         design.pool_size = 0
     if design.kind in TRANSACTIONAL:
         design.has_lookup = design.splits_inputs = False
-    if design.mistake in ("commits-highest-finished", "drops-when-queue-is-full"):
+    if design.kind not in PLAIN:
+        design.log = design.search = None
+    if design.mistake in ("commits-highest-finished", "drops-when-queue-is-full", "passes-record-at-revoke", "passes-record-in-retry"):
         design.threads = max(design.threads, 2)
     # The waiting work must fit into the time for a shutdown.
     records_max = int(3 / design.work_seconds)
@@ -131,5 +147,5 @@ def reconcile(design):
     else:
         design.queue_records = min(design.queue_records, records_max)
     design.chunk_records = min(design.chunk_records, design.buffer_records, design.queue_records // 2)
-    if design.mistake in ("commits-whole-buffer", "stores-all-positions"):
+    if design.mistake in ("commits-whole-buffer", "stores-all-positions", "passes-record-at-shutdown"):
         design.chunk_records = min(design.chunk_records, design.buffer_records // 2)

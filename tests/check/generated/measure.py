@@ -42,6 +42,7 @@ def check_options(design, api):
     options += ["--topic=mid"] * (design.kind == "chain")
     options += [f"--dependency=api={api.address}"] * (design.kind in (*CALLERS, "outbox"))
     options += [f"--dependency=registry={api.address}"] * design.has_lookup
+    options += [f"--dependency=search={api.address}"] * bool(design.search)
     if design.kind == "totals" and design.is_verified:
         options.append(f'--verify=awk -f {shlex.quote(str(HERE / "totals.awk"))} "$FENCEPOST_INPUT" "$FENCEPOST_OUTPUT"')
     return options

@@ -4,7 +4,7 @@ import queue
 import threading
 
 from stage import Stage, kafka, next_offsets, partition_of
-from writer import Writer
+from writer import Writer, id_of
 
 
 class PlainStage(Stage):
@@ -44,16 +44,21 @@ class PlainStage(Stage):
     def positions(self):
         return [it for it in self.consumer.position(self.consumer.assignment()) if it.offset >= 0]
 
+    def may_pass(self, unfinished):
+        if self.mistake == "passes-record-in-retry":
+            return any(id_of(it) in self.writer.retried for it in unfinished)
+        return self.mistake == "commits-highest-finished"
+
     def collect(self):
         finished = []
         for job in list(self.jobs):
             if job[1].is_set():
                 finished += job[0]
                 self.jobs.remove(job)
-            elif self.mistake != "commits-highest-finished":
+            elif not self.may_pass(job[0]):
                 break
         offsets = next_offsets(finished)
-        if self.mistake == "commits-highest-finished":
+        if self.mistake in ("commits-highest-finished", "passes-record-in-retry"):
             for it in offsets:
                 it.offset = self.highest[it.topic, it.partition] = max(it.offset, self.highest.get((it.topic, it.partition), 0))
         if self.mistake not in ("commits-first", "commits-whole-buffer", "commits-all-inputs", "stores-all-positions"):
@@ -107,7 +112,11 @@ class PlainStage(Stage):
         self.commit(next_offsets(dropped))
 
     def on_revoke(self, _partitions):
+        if self.mistake == "passes-record-at-revoke":
+            self.writer.cancelled.set()
         self.finish(self.mistake == "drops-buffer-at-revoke")
+        if self.mistake == "passes-record-at-revoke":
+            self.writer.cancelled.clear()
 
     def on_shutdown(self):
         self.finish(self.mistake == "drops-buffer-at-shutdown")

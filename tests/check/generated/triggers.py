@@ -106,6 +106,35 @@ def stop_while_refused(bench):
     bench.api.refused_method = None
 
 
+@contextlib.contextmanager
+def failing_record(bench):
+    """The first of two chunks keeps failing."""
+    bench.api.refused_value = b"%d" % (100000 + len(bench.input))
+    with bench.breakpoint("write") as reach:
+        bench.feed(bench.design.chunk_records + 1)
+        reach()
+    yield
+    bench.api.refused_value = None
+
+
+def stop_behind_failing_record(bench):
+    with failing_record(bench):
+        bench.instances["a"].terminate()
+        bench.allow_commit()
+
+
+def join_behind_failing_record(bench):
+    with failing_record(bench):
+        bench.start("b")
+        bench.allow_commit(bench.design.heartbeat_seconds)
+
+
+def kill_behind_failing_record(bench):
+    with failing_record(bench):
+        bench.allow_commit()
+        bench.kill()
+
+
 def kill_after_stalled_send(bench):
     fault = bench.cluster.fault("drop", "Produce", topic="out", count=-1)
     bench.feed()

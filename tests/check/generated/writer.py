@@ -1,4 +1,4 @@
-"""What a service without transactions does with a chunk of records: locks, marks, a cached lookup, and the write with its retries."""
+"""What a service without transactions does with a chunk of records: locks, marks, a cached lookup, a search, a log, and the write with its retries."""
 
 import contextlib
 import itertools
@@ -9,6 +9,10 @@ import time
 from connections import Client, RefusedError
 from design import CALLERS
 from stage import STOPPING, backoff_seconds, client_settings, kafka, pause_at
+
+
+class CancelledError(Exception):
+    """A shutdown or a rebalance has ended the retries."""
 
 
 def new_producer():
@@ -37,6 +41,8 @@ class Writer:
         self.schema, self.schema_expiry, self.schema_lock = b"v1", 0, threading.Lock()
         os.makedirs(os.environ["FENCEPOST_SHARED"] + "/records", exist_ok=True)
         self.api, self.registry = Client(design, "API", design.pool_size), Client(design, "REGISTRY")
+        self.cancelled = STOPPING if self.mistake == "passes-record-at-shutdown" else threading.Event()
+        self.retried = set()  # the ids of the records whose write has failed
         if design.kind in ("relay", "outbox") or design.has_dead_letters:
             self.producer = new_producer()
 
@@ -52,9 +58,11 @@ class Writer:
                     return last_resort()
                 if failures == self.design.attempts and self.design.on_failure == "exit":
                     raise
-            pause = STOPPING.wait if self.mistake == "gives-up-at-shutdown" else time.sleep
-            if pause(backoff_seconds(self.design, failures)):
-                return None
+            if self.mistake == "gives-up-at-shutdown":
+                if STOPPING.wait(backoff_seconds(self.design, failures)):
+                    return None
+            elif self.cancelled.wait(backoff_seconds(self.design, failures)):
+                raise CancelledError
         return None
 
     def fetch_schema(self, _is_retry):
@@ -73,6 +81,19 @@ class Writer:
                 self.schema = self.with_retries(self.fetch_schema)
                 self.schema_expiry = time.monotonic() + self.design.cache_seconds
             return self.schema
+
+    def log(self, event, chunk):
+        if self.design.log:
+            with open(os.environ["FENCEPOST_SHARED"] + "/service.log", "a") as file:
+                print(event, len(chunk), "records", *(it.value().decode() for it in chunk if self.design.log == "ids"), file=file)
+
+    def search(self, chunk):
+        while self.design.search:
+            with contextlib.suppress(OSError):
+                terms = (it.value() if self.design.search == "ids" else it.key()[:2] for it in chunk)
+                Client(self.design, "SEARCH").call("POST /search", b" ".join(terms))
+                return
+            time.sleep(1)
 
     def lock(self, record):
         """The lease only saves repeated work, so it need not be atomic."""
@@ -114,13 +135,27 @@ class Writer:
             elif self.design.kind in CALLERS:
                 suffix = ".retry" if is_retry and self.mistake == "retries-with-new-key" else ""
                 body = b"".join(f"{id_of(record)}{suffix} ".encode() + row + b"\n" for record, row in rows)
-                self.api.call("POST /rows/" + os.environ["FENCEPOST_RUN"], body)
+                try:
+                    self.api.call("POST /rows/" + os.environ["FENCEPOST_RUN"], body)
+                except OSError:
+                    self.retried.update(id_of(record) for record, _ in rows)
+                    raise
             else:
                 # The leading line break ends a row that a kill has torn.
                 with open(os.environ["FENCEPOST_SHARED"] + "/rows", "ab", buffering=0) as file:
                     file.write(b"".join(b"\n" + row for _, row in rows))
 
     def process(self, chunk):
+        """Empties a chunk whose retries were cancelled, so that its own offsets are not committed."""
+        self.log("received", chunk)
+        self.search(chunk)
+        self.log("writing", chunk)
+        try:
+            self.deliver(chunk)
+        except CancelledError:
+            chunk.clear()
+
+    def deliver(self, chunk):
         design = self.design
         if not (schema := self.cached_schema()):
             return
