@@ -67,6 +67,7 @@ client_sources += files(
 # Fetching by leader, and what else a client of many partitions needs.
 client_sources += files(
   'consumer/fetch_cursor.cc',
+  'consumer/fetch_quota.cc',
   'consumer/fetcher.cc',
   'consumer/fetcher_state.cc',
   'consumer/leader_fetch.cc',

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "client/consumer/fetch_quota.h"
 #include "client/consumer/fetch_session.h"
 #include "client/consumer/reader.h"
 #include "client/routing/explained.h"
@@ -46,17 +47,10 @@ Task<protocol::FetchResponse> fetch_unfiltered(ClusterClient& cluster, TopicPart
   };
   RetryPolicy policy = within_request_timeout(cluster);
   policy.on_lasting_failure = warn_of_retries(cluster, "Fetch", to_string(partition));
-  const Instant deadline = cluster.clock().now() + policy.time_max;
-  while (true) {
-    Result<protocol::FetchResponse> response =
-        co_await run_with_retries(cluster.clock(), policy, cluster.seed(), attempt);
-    if (!response || !is_withheld(*response)) co_return response;
-    const Instant again = cluster.clock().now() + milliseconds(response->throttle_time_ms);
-    if (again > deadline)
-      co_return Error{ErrorKind::stalled,
-                      "Fetch of " + to_string(partition) + " is throttled by a quota"};
-    co_await cluster.clock().sleep_until(again);
-  }
+  const FetchAttempt with_retries = [&] {
+    return run_with_retries(cluster.clock(), policy, cluster.seed(), attempt);
+  };
+  co_return co_await fetch_past_quota(cluster.clock(), policy.time_max, with_retries);
 }
 
 Result<FetchedBatches> batches_in(const protocol::FetchResponse::PartitionData& data,

@@ -5,10 +5,12 @@
 #include <utility>
 
 #include "client/admin/concurrently.h"
+#include "client/admin/configs.h"
 #include "client/admin/log_bounds.h"
 #include "client/producer/producer_outcome.h"
 #include "client/routing/admin_requests.h"
 #include "client/routing/retry.h"
+#include "protocol/base/text.h"
 #include "protocol/messages/delete_topics.h"
 
 namespace fencepost::client {
@@ -125,8 +127,14 @@ class TopicChange {
     protocol::CreateTopicsRequest request;
     request.timeout_ms = static_cast<std::int32_t>(to_milliseconds(request_timeout()));
     request.validate_only = kind_ == Kind::validation;
-    for (const auto& [name, it] : batch_)
-      add_new_topic(request, name, it->partitions, it->replication_factor, it->config);
+    for (const auto& [name, it] : batch_) {
+      const bool is_placed = !it->assignments.empty();
+      add_new_topic(request, name, is_placed ? -1 : it->partitions,
+                    is_placed ? -1 : it->replication_factor, it->config);
+      auto& assignments = request.topics.back().assignments;
+      for (const std::vector<std::int32_t>& brokers : it->assignments)
+        assignments.push_back({static_cast<std::int32_t>(assignments.size()), brokers, {}});
+    }
     const auto response = co_await controller.call(std::move(request), call);
     if (!response) co_return response.error();
     for (const auto& it : response->topics) {
@@ -290,12 +298,45 @@ Task<void> await_topics(ClusterClient& cluster, std::vector<NewTopic> topics,
   co_return co_await run_with_retries(cluster.clock(), policy, cluster.seed(), attempt);
 }
 
+asio::awaitable<Failure> check_in_sync_replicas(ClusterClient& cluster,
+                                                const protocol::MetadataResponse& metadata) {
+  const auto is_short = [](const auto& it) {
+    return it.isr_nodes.size() < it.replica_nodes.size();
+  };
+  std::set<std::string> names;
+  for (const auto& topic : metadata.topics)
+    if (std::ranges::any_of(topic.partitions, is_short)) names.insert(topic.name.value_or(""));
+  const std::vector<std::string> keys(1, "min.insync.replicas");
+  ConfigsByName configs = co_await read_configs(cluster, ConfigResource::topic, names, keys);
+  for (const auto& topic : metadata.topics) {
+    const std::string name = topic.name.value_or("");
+    const int needed = parse_number<int>(configs[name][keys.front()]).value_or(0);
+    for (const auto& it : topic.partitions)
+      if (is_short(it) && std::ssize(it.isr_nodes) < needed)
+        co_return Problem{Scope::partition, Cause::passing,
+                          to_string(TopicPartition{name, it.partition_index}) + " has only " +
+                              std::to_string(it.isr_nodes.size()) + " of " +
+                              std::to_string(it.replica_nodes.size()) +
+                              " replicas in sync, and min.insync.replicas is " +
+                              std::to_string(needed)};
+  }
+  co_return Failure();
+}
+
 Task<void> create_usable_topics(ClusterClient& cluster, std::vector<NewTopic> topics,
                                 TopicCallOptions options) {
   const Result<TopicProblems> problems = co_await create_topics(cluster, topics, options);
   if (!problems) co_return problems.error();
   if (!problems->empty()) co_return error_of(problems->begin()->second);
-  co_return co_await await_topics(cluster, std::move(topics), std::move(options));
+  std::vector<std::string> names;
+  names.reserve(topics.size());
+  for (const NewTopic& it : topics) names.push_back(it.name);
+  const Result<void> listed = co_await await_topics(cluster, std::move(topics), std::move(options));
+  if (!listed) co_return listed;
+  const auto metadata = co_await cluster.refresh_metadata(names);
+  if (!metadata) co_return metadata.error();
+  const Failure failure = co_await check_in_sync_replicas(cluster, *metadata);
+  co_return failure ? error_of(*failure) : Result<void>();
 }
 
 Error error_of(const Problem& problem) {

@@ -49,7 +49,13 @@ Task<Failure> validate_topic(ClusterClient& cluster, NewTopic& topic);
 Task<void> await_topics(ClusterClient& cluster, std::vector<NewTopic> topics,
                         TopicCallOptions options = {});
 
-// create_topics(), then await_topics(). Errors: theirs, and error_of() the first problem.
+// KRaft places replicas also on a broker that is down. Returns the first partition that has too few
+// in sync for its min.insync.replicas. A topic passes if the user may not read that setting.
+asio::awaitable<Failure> check_in_sync_replicas(ClusterClient& cluster,
+                                                const protocol::MetadataResponse& metadata);
+
+// create_topics(), await_topics() and check_in_sync_replicas(). Errors: theirs, and error_of() the
+// first problem.
 Task<void> create_usable_topics(ClusterClient& cluster, std::vector<NewTopic> topics,
                                 TopicCallOptions options = {});
 
