@@ -6,13 +6,18 @@
 #include <functional>
 #include <utility>
 
+#include "minibroker/base/internal_topics.h"
 #include "minibroker/sim/world.h"
+#include "protocol/base/random.h"
 #include "protocol/frames.h"
 #include "protocol/messages/api_versions.h"
 #include "protocol/messages/create_topics.h"
 #include "protocol/messages/delete_topics.h"
+#include "protocol/messages/end_txn.h"
 #include "protocol/messages/fetch.h"
 #include "protocol/messages/metadata.h"
+#include "protocol/messages/produce.h"
+#include "protocol/messages/txn_offset_commit.h"
 
 namespace fencepost::tests {
 
@@ -22,13 +27,29 @@ using minibroker::sim::Party;
 using protocol::ApiKey;
 using protocol::ErrorCode;
 
+struct QuirkState {
+  Random random;
+  std::map<int, int> connections = {};  // by broker
+};
+
+void forgive(ErrorCode& code) {
+  if (!protocol::is_retriable(code)) code = ErrorCode::none;
+}
+
 // It refuses a topic by taking it out of the request and adding an error to the response, so that
 // the broker still decides the order and time of the responses.
 class QuirkyChannel : public client::Channel {
  public:
-  QuirkyChannel(scenario::World& world, const ClusterQuirks& quirks, int broker,
+  QuirkyChannel(scenario::World& world, const ClusterQuirks& quirks, QuirkState& state, int broker,
                 std::unique_ptr<client::Channel> channel)
-      : world_(world), quirks_(quirks), broker_(broker), channel_(std::move(channel)) {}
+      : world_(world),
+        quirks_(quirks),
+        state_(state),
+        broker_(broker),
+        channel_(std::move(channel)) {
+    ++state_.connections[broker_];
+  }
+  ~QuirkyChannel() override { release(); }
 
   client::Task<void> send(Frame frame) override {
     const SharedBytes bytes = frame.flatten();
@@ -39,6 +60,9 @@ class QuirkyChannel : public client::Channel {
     if (key == ApiKey::api_versions) lower_versions();
     if (key == ApiKey::metadata && quirks_.controller) name_controller();
     if (key == ApiKey::fetch && quirks_.needs_fetch_wait) withhold_records();
+    if (key == ApiKey::fetch && quirks_.withheld_percent > 0) throttle();
+    if (quirks_.lax_brokers.contains(broker_) && quirks_.lax_brokers.at(broker_) == key)
+      hide_rejections(key);
     if (key == ApiKey::create_topics) frame = filter_creations();
     if (key == ApiKey::delete_topics && !is_controller()) frame = refuse_deletions();
     if (key == ApiKey::create_topics || key == ApiKey::delete_topics ||
@@ -55,9 +79,16 @@ class QuirkyChannel : public client::Channel {
     co_return frame;
   }
 
-  void close() override { channel_->close(); }
+  void close() override {
+    release();
+    channel_->close();
+  }
 
  private:
+  void release() {
+    if (std::exchange(is_counted_, false)) --state_.connections[broker_];
+  }
+
   [[nodiscard]] bool is_controller() const {
     return quirks_.controller.value_or(broker_) == broker_;
   }
@@ -109,22 +140,90 @@ class QuirkyChannel : public client::Channel {
     edit_response<protocol::FetchResponse>([](auto& response) { response.responses.clear(); });
   }
 
+  void throttle() {
+    if (decoded<protocol::FetchRequest>().session_epoch > 0 ||
+        std::cmp_greater_equal(state_.random.below(100), quirks_.withheld_percent))
+      return;
+    edit_response<protocol::FetchResponse>([this](auto& response) {
+      response = {};
+      response.throttle_time_ms = static_cast<std::int32_t>(to_milliseconds(quirks_.throttle_time));
+    });
+  }
+
+  void hide_rejections(ApiKey key) {
+    if (key == ApiKey::end_txn)
+      return edit_response<protocol::EndTxnResponse>(
+          [](auto& response) { forgive(response.error_code); });
+    if (key == ApiKey::produce)
+      return edit_response<protocol::ProduceResponse>([](auto& response) {
+        for (auto& topic : response.responses)
+          for (auto& it : topic.partition_responses) forgive(it.error_code);
+      });
+    edit_response<protocol::TxnOffsetCommitResponse>([](auto& response) {
+      for (auto& topic : response.topics)
+        for (auto& it : topic.partitions) forgive(it.error_code);
+    });
+  }
+
+  using Creatable = protocol::CreateTopicsRequest::CreatableTopic;
+
+  [[nodiscard]] int replicas_of(const Creatable& topic) const {
+    if (!topic.assignments.empty()) return static_cast<int>(topic.assignments[0].broker_ids.size());
+    const int usual = world_.cluster()->world().settings().default_replication_factor;
+    return topic.replication_factor == -1 ? usual : topic.replication_factor;
+  }
+
+  // Empty if the policy accepts the topic, whose partitions are then added to the count.
+  std::string objection_to(const Creatable& topic, int& partitions) const {
+    if (quirks_.policy_replicas && replicas_of(topic) != quirks_.policy_replicas)
+      return "The replication factor must be " + std::to_string(*quirks_.policy_replicas);
+    if (quirks_.refuses_assignments && !topic.assignments.empty()) return "No manual assignments";
+    const auto is_demanded = [this](const auto& it) { return it.name == quirks_.policy_setting; };
+    if (!quirks_.policy_setting.empty() && std::ranges::none_of(topic.configs, is_demanded))
+      return "A topic must set " + quirks_.policy_setting;
+    const int total = partitions + std::max({1, topic.num_partitions,
+                                             static_cast<int>(topic.assignments.size())});
+    if (total > quirks_.policy_partitions.value_or(total)) return "Too many partitions";
+    partitions = total;
+    return "";
+  }
+
+  void place(Creatable& topic) {
+    const int replicas = replicas_of(topic);
+    const std::vector<minibroker::BrokerState> brokers = world_.cluster()->brokers();
+    if (!topic.assignments.empty() || replicas < 1 || replicas > std::ssize(brokers)) return;
+    std::size_t leader = state_.random.below(brokers.size());
+    for (int index = 0; index < std::max(topic.num_partitions, 1); ++index, ++leader) {
+      while (brokers[leader % brokers.size()].state != minibroker::NodeState::up) ++leader;
+      auto& it = topic.assignments.emplace_back();
+      it.partition_index = index;
+      while (std::ssize(it.broker_ids) < replicas)
+        it.broker_ids.push_back(brokers[(leader + it.broker_ids.size()) % brokers.size()].id);
+    }
+    topic.num_partitions = topic.replication_factor = -1;
+  }
+
   Frame filter_creations() {
     auto request = decoded<protocol::CreateTopicsRequest>();
-    const int usual = world_.cluster()->world().settings().default_replication_factor;
+    int partitions = 0;
+    for (const minibroker::PartitionState& it : world_.cluster()->partitions(0))
+      partitions += minibroker::is_internal_topic(it.topic) ? 0 : 1;
     std::vector<protocol::CreateTopicsResponse::CreatableTopicResult> refused;
     std::erase_if(request.topics, [&](const auto& it) {
-      int replicas = it.replication_factor == -1 ? usual : it.replication_factor;
-      if (!it.assignments.empty()) replicas = static_cast<int>(it.assignments[0].broker_ids.size());
-      if (is_controller() && quirks_.policy_replicas.value_or(replicas) == replicas) return false;
+      const std::string objection = objection_to(it, partitions);
+      if (is_controller() && objection.empty()) return false;
       auto& result = refused.emplace_back();
       result.name = it.name;
       result.error_code = is_controller() ? ErrorCode::policy_violation : ErrorCode::not_controller;
-      if (is_controller())
-        result.error_message =
-            "The replication factor must be " + std::to_string(*quirks_.policy_replicas);
+      if (is_controller()) result.error_message = objection;
+      // A policy gets no replication factor with an assignment, and some then throw an exception.
+      if (is_controller() && quirks_.refuses_assignments && !it.assignments.empty() &&
+          state_.random.below(2) == 0)
+        result.error_code = ErrorCode::unknown_server_error;
       return true;
     });
+    if (quirks_.places_at_random)
+      for (Creatable& it : request.topics) place(it);
     edit_response<protocol::CreateTopicsResponse>([refused](auto& response) {
       response.topics.insert(response.topics.end(), refused.begin(), refused.end());
     });
@@ -169,7 +268,9 @@ class QuirkyChannel : public client::Channel {
 
   scenario::World& world_;
   const ClusterQuirks& quirks_;
+  QuirkState& state_;
   int broker_;
+  bool is_counted_ = true;
   std::unique_ptr<client::Channel> channel_;
   protocol::RequestHeader header_;  // of the request that is being sent
   SharedBytes body_;
@@ -179,7 +280,9 @@ class QuirkyChannel : public client::Channel {
 class QuirkyWorld : public scenario::World, private client::Transport {
  public:
   QuirkyWorld(std::unique_ptr<World> inner, ClusterQuirks quirks)
-      : quirks_(std::move(quirks)), inner_(std::move(inner)) {}
+      : quirks_(std::move(quirks)),
+        state_{Random(inner->cluster()->world().settings().seed, "quirks")},
+        inner_(std::move(inner)) {}
 
   asio::io_context& io() override { return inner_->io(); }
   client::Transport& network() override { return *this; }
@@ -197,13 +300,17 @@ class QuirkyWorld : public scenario::World, private client::Transport {
  private:
   client::Task<std::unique_ptr<client::Channel>> connect(std::string host, int port) override {
     const int broker = minibroker::sim::parse_party(host).broker_id;
+    if (quirks_.connections_max && state_.connections[broker] >= quirks_.connections_max)
+      co_return Error{ErrorKind::cannot_connect, "too many connections"};
     auto channel = co_await inner_->network().connect(std::move(host), port);
     if (channel.ok())
-      *channel = std::make_unique<QuirkyChannel>(*inner_, quirks_, broker, std::move(*channel));
+      *channel =
+          std::make_unique<QuirkyChannel>(*inner_, quirks_, state_, broker, std::move(*channel));
     co_return channel;
   }
 
   ClusterQuirks quirks_;
+  QuirkState state_;
   std::unique_ptr<World> inner_;
 };
 

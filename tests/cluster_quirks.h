@@ -18,6 +18,19 @@ struct ClusterQuirks {
   std::map<protocol::ApiKey, int> version_caps = {};  // of a proxy, which passes the features on
   bool garbles_version_refusal = false;  // refuses ApiVersions v4 in a form that is not version 0
   bool needs_fetch_wait = false;         // a Fetch with max_wait_ms 0 gets an empty response
+  std::string policy_setting = {};       // a topic policy refuses topics without this key
+  std::optional<int> policy_partitions =
+      {};  // and more partitions than this, in all topics together
+  bool refuses_assignments = false;
+  // As KRaft with a rack for each broker: leaders are random, and a broker that is down gets
+  // replicas.
+  bool places_at_random = false;
+  // An exhausted quota withholds this share of the responses to a full Fetch (KIP-219).
+  int withheld_percent = 0;
+  Duration throttle_time = milliseconds(100);
+  // These brokers report success where they have rejected a Produce, EndTxn or TxnOffsetCommit.
+  std::map<int, protocol::ApiKey> lax_brokers = {};
+  std::optional<int> connections_max = {};  // to each broker
 };
 
 // `world` must be simulated. A copy of the result has the same brokers without the quirks.

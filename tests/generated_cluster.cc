@@ -77,6 +77,26 @@ struct ClusterDraw {
       quirks.version_caps[api.key] = proxy.versions_of(api.key).last;
   }
 
+  void draw_sharing() {
+    ClusterQuirks& quirks = cluster.quirks;
+    const minibroker::ClusterSettings& settings = cluster.settings;
+    if (chance(3)) quirks.withheld_percent = one_of({10, 35, 60});
+    quirks.throttle_time = milliseconds(one_of({20, 100, 800}));
+    if (chance(3)) minibroker::configure(cluster.settings, "log.cleanup.policy=compact").value();
+    if (chance(4)) {
+      quirks.policy_setting = "retention.ms";
+      cluster.topic_config[quirks.policy_setting] = "86400000";
+    }
+    if (chance(3)) quirks.policy_partitions = 12;
+    if (chance(4)) quirks.connections_max = 20;
+    quirks.refuses_assignments = chance(4);
+    // With ZooKeeper, the coordinators' topics could not be created while a broker is down.
+    if (settings.broker_count >= 3 && !quirks.controller && quirks.policy_replicas != 2 &&
+        chance(3))
+      cluster.down_broker = one_of({1, 2, 3});
+    quirks.places_at_random = quirks.refuses_assignments || cluster.down_broker || chance(2);
+  }
+
   void draw_acls() {
     if (chance(2)) return;
     const auto grant = [this](ResourceType type, const std::vector<Operation>& operations) {
@@ -128,6 +148,12 @@ DrawnCluster draw_cluster(std::uint64_t seed, std::optional<int> broker_count) {
   return draw.cluster;
 }
 
+DrawnCluster draw_shared_cluster(std::uint64_t seed) {
+  ClusterDraw draw{Random(seed, "sharing"), draw_cluster(seed)};
+  draw.draw_sharing();
+  return draw.cluster;
+}
+
 std::string to_string(const DrawnCluster& cluster) {
   const minibroker::ClusterSettings& settings = cluster.settings;
   const ClusterQuirks& quirks = cluster.quirks;
@@ -147,6 +173,16 @@ std::string to_string(const DrawnCluster& cluster) {
     text += fmt::format(", proxy with Fetch v{}", quirks.version_caps.at(protocol::ApiKey::fetch));
   if (quirks.garbles_version_refusal) text += ", garbled ApiVersions refusal";
   if (quirks.needs_fetch_wait) text += ", Fetch must wait";
+  if (quirks.withheld_percent > 0)
+    text += fmt::format(", {}% of fetches throttled for {} ms", quirks.withheld_percent,
+                        to_milliseconds(quirks.throttle_time));
+  if (!quirks.policy_setting.empty()) text += ", policy demands " + quirks.policy_setting;
+  if (quirks.policy_partitions)
+    text += fmt::format(", at most {} partitions", *quirks.policy_partitions);
+  if (quirks.connections_max)
+    text += fmt::format(", at most {} connections", *quirks.connections_max);
+  if (quirks.refuses_assignments) text += ", no replica assignments";
+  if (cluster.down_broker) text += fmt::format(", broker {} down", *cluster.down_broker);
   return text;
 }
 
@@ -162,6 +198,10 @@ std::unique_ptr<scenario::World> start_cluster(const DrawnCluster& cluster) {
     entry.entity.push_back({"user", std::nullopt, {}});
     for (const auto& [key, value] : cluster.quotas) entry.ops.push_back({key, value, false, {}});
     send_as_owner(*world, request);
+  }
+  if (cluster.down_broker) {
+    CHECK(world->cluster()->stop(*cluster.down_broker, world->clock().now()));
+    world->advance(std::chrono::seconds(20));
   }
   if (cluster.round_trip > Duration())
     for (const int id : world->cluster()->broker_ids())

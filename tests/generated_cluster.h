@@ -22,12 +22,18 @@ struct DrawnCluster {
   std::map<std::string, double> quotas = {};  // of each user, such as controller_mutation_rate
   // If there are any, the cluster has an authorizer. Clients without SASL are User:ANONYMOUS.
   std::vector<minibroker::security::Acl> acls = {};
+  std::optional<int> down_broker = {};
+  std::map<std::string, std::string> topic_config =
+      {};  // what a user has to pass to meet the policy
 };
 
 // Drawn ACLs allow only names that begin with this, and nothing on the cluster.
 inline constexpr const char* tenant_prefix = "team.";
 
 DrawnCluster draw_cluster(std::uint64_t seed, std::optional<int> broker_count = {});
+// Adds what the other users and the operators of a cluster bring: an exhausted quota, a zone that
+// is down, demands and limits for topics, and compaction by default.
+DrawnCluster draw_shared_cluster(std::uint64_t seed);
 // For the message of a failed test.
 std::string to_string(const DrawnCluster& cluster);
 

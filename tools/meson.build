@@ -72,6 +72,7 @@ command_parts_sources = files(
   'wire/file_name.cc',
   'wire/text_files.cc',
   'torture/audit.cc',
+  'torture/evidence.cc',
   'torture/input.cc',
   'torture/input_claims.cc',
   'torture/outages.cc',

@@ -5,6 +5,8 @@ usage: cluster_verdicts.py FENCEPOST
 """
 
 import contextlib
+import json
+import pathlib
 import re
 import socketserver
 import struct
@@ -19,6 +21,7 @@ from control import ControlledCluster
 from operator_shell import Shell, wait_for
 
 END_TXN = 26
+LZ4, LOG_APPEND_TIME = 3, 8  # in the attributes of a batch
 
 
 class WithoutEndTxn(socketserver.BaseRequestHandler):
@@ -57,6 +60,72 @@ def a_known_bug_is_named_and_passes(fencepost):
         assert "0 hold, 1 with a known bug, 0 broken, 1 not offered" in said, said
 
 
+def a_verdict_names_its_brokers(fencepost):
+    with ClusterProcess(fencepost, "--brokers", "3") as cluster:
+        shell = Shell(fencepost, cluster.bootstrap)
+        *steps, verdict, summary = shell.rows("run guarantees/30-unknown-producer --broker 3,1")
+        assert verdict["passed_on"] == [1, 3] and "broker 2" in verdict["omits"][0], verdict
+        assert summary["variants"] == sum(it.get("step") == 1 for it in steps) == 1, steps
+        assert "brokers 1, 2, 3" in shell.run("run guarantees --broker 4", code=2).stderr
+        for wrong in ("--jobs=0", "--topic-config=retention.ms", "--broker=x"):
+            shell.run("run guarantees", wrong, code=2)
+
+
+def a_refused_guarantee_runs_again_alone(fencepost):
+    with ControlledCluster(fencepost) as cluster:
+        # The first request is the survey's.
+        cluster.post("/v1/faults", action="error", api="CreateTopics", skip=1,
+                     error="POLICY_VIOLATION")
+        files = "run guarantees/30-unknown-producer guarantees/24-compression"
+        said = Shell(fencepost, cluster.bootstrap).run(files, "--strict", "--jobs=2").stdout
+        assert "run again alone" in said and "2 hold," in said, said
+        assert "fencepost-" not in json.dumps(cluster.get("/v1/partitions"))
+
+
+def guarantees_share_a_limit_on_connections(fencepost):
+    with ClusterProcess(fencepost, "-c", "max.connections.per.ip=12") as cluster:
+        files = ["guarantees/24-compression"] * 8
+        assert "8 hold," in Shell(fencepost, cluster.bootstrap).run("run --clean", *files).stdout
+
+
+def a_broker_that_stops_fails_the_guarantees(fencepost):
+    with ControlledCluster(fencepost, "--brokers", "3") as cluster:
+        command = [fencepost, "run", "guarantees", "--jobs=1", "--bootstrap", cluster.bootstrap]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as run:
+            run.stdout.readline()
+            cluster.post("/v1/brokers/3", action="stop")
+            said = run.stdout.read()
+        assert run.returncode == 1 and "broker 3 went down during the run" in said, said
+
+
+def torture_obeys_the_codec_and_the_topic_settings(fencepost):
+    with (tempfile.TemporaryDirectory() as folder,
+          ClusterProcess(fencepost, "--data-dir", folder + "/data") as cluster):
+        shell = Shell(fencepost, cluster.bootstrap)
+        shell.run("torture --topic-config retention.ms=1000", code=2)
+        # One key reaches only one of the partitions.
+        said = shell.run("torture --duration=1ms --workers=1 --partitions=2 --keys=1 --output",
+                         "-Xcompression.type=lz4", "--topic-config=cleanup.policy=delete",
+                         "--topic-config=message.timestamp.type=LogAppendTime",
+                         "--logs", folder).stdout
+        assert "-state needs cleanup.policy=compact" in said, said
+        attributes = set()
+        for path in pathlib.Path(folder).glob("data/*/torture-*-in-*/*.log"):
+            log, at = path.read_bytes(), 0
+            while at < len(log):
+                attributes.add(log[at + 22])
+                at += 12 + struct.unpack_from(">i", log, at + 8)[0]
+        assert attributes == {LZ4 | LOG_APPEND_TIME}, attributes
+
+
+def torture_names_the_acl_of_old_brokers(fencepost):
+    with ControlledCluster(fencepost) as cluster, tempfile.TemporaryDirectory() as logs:
+        cluster.post("/v1/faults", action="error", api="InitProducerId",
+                     error="CLUSTER_AUTHORIZATION_FAILED")
+        done = Shell(fencepost, cluster.bootstrap).run("torture --workers=1 --logs", logs, code=1)
+        assert "IDEMPOTENT_WRITE on Cluster" in done.stderr, done
+
+
 def torture_with_a_restart(fencepost, loses_input):
     with ControlledCluster(fencepost) as cluster, tempfile.TemporaryDirectory() as logs:
         command = [fencepost, "torture", "--bootstrap", cluster.bootstrap, "--logs", logs]
@@ -92,6 +161,12 @@ def torture_finds_lost_input(fencepost):
 CASES = [
     a_cluster_without_transactions_fails,
     a_known_bug_is_named_and_passes,
+    a_verdict_names_its_brokers,
+    a_refused_guarantee_runs_again_alone,
+    guarantees_share_a_limit_on_connections,
+    a_broker_that_stops_fails_the_guarantees,
+    torture_obeys_the_codec_and_the_topic_settings,
+    torture_names_the_acl_of_old_brokers,
     torture_outlasts_a_restart,
     torture_finds_lost_input,
 ]

@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """The commands on real clusters of three brokers with min.insync.replicas=2.
 
-usage: production_clusters.py FENCEPOST zookeeper|managed [CASE...]
+usage: production_clusters.py FENCEPOST zookeeper|managed|uneven [CASE...]
 `zookeeper` is Kafka 3.6.2. `managed` is Kafka 4.4.0 with a topic policy, a mutation quota and
-prefixed ACLs. They use PORT (default 22300) and the next eight ports.
+prefixed ACLs. `uneven` is Kafka 4.4.0 whose broker 2 does not verify transactions.
+They use PORT (default 22300) and the next eight ports.
 """
 
 import os
@@ -121,7 +122,7 @@ def start_managed(cluster):
     cluster.start_brokers("start", managed_settings)
     cluster.admin.ask("AlterClientQuotas", 49, 1, {"validateOnly": False, "entries": [{
         "entity": [{"entityType": "user", "entityName": "guest"}],
-        "ops": [{"key": "controller_mutation_rate", "value": 4.0, "remove": False}]}]})
+        "ops": [{"key": "controller_mutation_rate", "value": 25.0, "remove": False}]}]})
     acls = [(TOPIC, "team.*", it) for it in (CREATE, DELETE, READ, WRITE, DESCRIBE_CONFIGS)]
     acls += [(GROUP, "team.*", READ), (GROUP, "team.*", DELETE), (TRANSACTIONAL_ID, "team.*", WRITE)]
     cluster.admin.grant("guest", acls)
@@ -130,6 +131,19 @@ def start_managed(cluster):
         cluster.admin.wait_for_acls("guest", len(acls))
     cluster.options += [f"--bootstrap=127.0.0.1:{PORT + 2}", "-Xsecurity.protocol=SASL_PLAINTEXT",
                         "-Xsasl.mechanism=PLAIN", "-Xsasl.username=guest", "-Xsasl.password=secret"]
+
+
+def start_uneven(cluster):
+    cluster.start_brokers("start", lambda node: [
+        *(it for it in managed_settings(node) if not it.startswith("create.topic.policy")),
+        f"transaction.partition.verification.enable={str(node != 2).lower()}"])
+    cluster.options.append(f"--bootstrap={cluster.owner.bootstrap}")
+
+
+def lax_broker(cluster):
+    for _ in range(10):
+        output = cluster.run("run", "guarantees/37-verification", "--quiet", code=1)
+        assert "BROKEN" in output and "failed on broker 2; passed on brokers 1, 3" in output
 
 
 def readme(cluster):
@@ -141,7 +155,7 @@ def readme(cluster):
 def guarantees(cluster):
     is_newest = cluster.processes.version == "4.4.0"
     output = cluster.run("run", "guarantees", *(["--strict"] if is_newest else []))
-    assert " 0 not checked" in output
+    assert " 0 not checked" in output and "omits" not in output
 
 
 def labs(cluster):
@@ -155,8 +169,10 @@ def torture(cluster):
 
 def main(fencepost, kind, *names):
     version, start = {"zookeeper": ("3.6.2", start_with_zookeeper),
-                      "managed": ("4.4.0", start_managed)}[kind]
-    known = {it.__name__: it for it in (readme, guarantees, labs, torture)}
+                      "managed": ("4.4.0", start_managed),
+                      "uneven": ("4.4.0", start_uneven)}[kind]
+    suitable = [lax_broker] if kind == "uneven" else [readme, guarantees, labs, torture]
+    known = {it.__name__: it for it in suitable}
     chosen = [(f"{kind}: {it}", known[it]) for it in names or known]
     with Processes(version) as processes:
         cluster = Cluster(fencepost, processes)

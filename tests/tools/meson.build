@@ -54,6 +54,7 @@ test('observer', executable('observer_test', 'scenario/hidden_cluster.cc',
   timeout: 240, suite: 'quick')
 
 test('guest', executable('guest_test', 'guest/guest_run.cc', 'guest/scenarios_test.cc',
+  'guest/rounds_test.cc',
   'guest/topics_test.cc', 'guest/topology_start_test.cc', 'scenario/scenario_text.cc',
   cpp_args: ['-DFENCEPOST_SOURCE_ROOT="' + meson.project_source_root() + '"'],
   override_options: unoptimised, link_with: test_main, dependencies: [simulated_cluster, catch2]),

@@ -7,6 +7,7 @@
 #include "tests/live_cluster.h"
 #include "tests/tools/guest/drawn_clusters.h"
 #include "tools/torture/audit.h"
+#include "tools/torture/evidence.h"
 #include "tools/torture/outages.h"
 #include "tools/torture/setup.h"
 
@@ -31,8 +32,9 @@ struct InputRun {
   std::optional<Result<SentInput>> sent;
 
   explicit InputRun(const tests::DrawnCluster& drawn) : live(tests::start_cluster(drawn)) {
+    topics.config = drawn.topic_config;
     timeouts = value_of(live.run(prepare_cluster(live.client, topics, false)));
-    asio::co_spawn(live.world->io(), watch.run(), asio::detached);
+    asio::co_spawn(live.world->io(), watch.run(timeouts.live_brokers), asio::detached);
     asio::co_spawn(live.world->io(), produce(), asio::detached);
     live.world->advance(seconds(1));
   }
@@ -45,8 +47,9 @@ struct InputRun {
 
   asio::awaitable<void> produce() {
     const TortureInput input{.events_per_second = 150, .is_under_quota = true};
+    const InputStop should_stop = [this](const SentInput&) { return is_over; };
     auto result = co_await produce_events(live.client, live.world->io().get_executor(), topics,
-                                          input, &is_over);
+                                          input, should_stop);
     co_await watch.stop();
     sent = std::move(result);
   }
@@ -130,7 +133,7 @@ TEST_CASE("A sound cluster keeps every acknowledgement through a restart", "[tor
     REQUIRE((drawn.settings.seed % 2 == 0 ? run.brokers().stop(id, run.now())
                                           : run.brokers().crash(id, Unsynced::kept, run.now())));
     run.restart(id, seconds(7));
-    CHECK(run.watch.outages() > 0);
+    CHECK(!run.watch.outages().empty());
     CHECK(run.finish() == "");
     CHECK(run.sent->value().unacknowledged == 0);
     const scenario::RunNames names = names_to_remove(run.topics);
@@ -153,6 +156,8 @@ TEST_CASE("The input goes on after an outage beyond the delivery timeout", "[tor
   CHECK(run.finish() == "");
   CHECK(run.sent->value().unacknowledged > 0);
   CHECK(run.sent->value().partitions[0].back().is_acknowledged);
+  CHECK(join(missing_evidence(run.watch.outages(), run.sent->value(), {INT64_MAX, INT64_MAX}),
+             "") == "");
 }
 
 TEST_CASE("A broker that loses acknowledged events is found, though others take their offsets",
@@ -187,6 +192,68 @@ TEST_CASE("Each way in which a log can differ from its acknowledgements is named
   CHECK_THAT(judged({0, 1, 3, -1, 4}),
              StartsWith("in-0: records that differ from what was sent: 2"));
   CHECK_THAT(judged({0, 1, 3}, 8), StartsWith("in-0: records that differ from what was sent: 3"));
+}
+
+TEST_CASE("An outage lasts until its broker is back and in sync", "[torture]") {
+  InputRun run({{.broker_count = 5}});
+  const bool has_replicas = GENERATE(false, true);
+  const int id = has_replicas ? 3 : 5;
+  REQUIRE(run.brokers().stop(id, run.now()));
+  run.brokers().faults().add({.action = minibroker::sim::FaultAction::drop,
+                              .api_key = protocol::ApiKey::fetch,
+                              .from_broker = id,
+                              .count = -1});
+  run.live.world->advance(seconds(3));
+  if (has_replicas) run.restart(id, seconds(1));
+  REQUIRE(run.watch.outages().size() == 1);
+  CHECK_FALSE(run.watch.outages()[0].end.has_value());
+  CHECK(run.changes.back() == (has_replicas ? "broker 3 is not in sync" : "broker 5 is down"));
+  CHECK(run.finish() == "");
+}
+
+TEST_CASE("An outage excuses only its own errors, in its own time", "[torture]") {
+  using enum protocol::ErrorCode;
+  const auto at = [](int second) { return Instant(seconds(second)); };
+  const std::vector<Outage> outages{
+      {at(100), at(101)}, {at(300), at(350)}, {at(370), at(400)}, {at(900)}};
+  const auto excuses = [&](int from, int to, protocol::ErrorCode code = none) {
+    return is_excused({at(from), at(to), code}, outages);
+  };
+  CHECK(excuses(299, 419));
+  CHECK(excuses(310, 430, not_enough_replicas));
+  CHECK(excuses(1000, 1120));
+  CHECK_FALSE(excuses(311, 431));
+  CHECK_FALSE(excuses(100, 220));
+  CHECK_FALSE(excuses(200, 320));
+  CHECK_FALSE(excuses(98, 99));
+  for (const auto code : {out_of_order_sequence_number, unknown_producer_id, corrupt_message})
+    CHECK_FALSE(excuses(310, 311, code));
+  CHECK_FALSE(is_excused({at(1), at(2)}, {}));
+}
+
+TEST_CASE("A pass needs a write and its commit in each partition after the last outage",
+          "[torture]") {
+  const auto at = [](int second) { return Instant(seconds(second)); };
+  SentInput sent;
+  sent.partitions = {{{7, true, 0, at(1)}, {7, true, 1, at(20)}},
+                     {{7, true, 0, at(1)}, {7, true, 1, at(10)}, {7, false, -1, at(20)}}};
+  const auto missing = [&sent](const std::vector<Outage>& outages, std::int64_t committed) {
+    return join(missing_evidence(outages, sent, {2, committed}), "\n");
+  };
+  CHECK(missing({}, 1) == "");
+  CHECK(missing({}, -1) ==
+        "no event was committed by a worker in 1 of 2 partitions; the first is in-1");
+  CHECK(missing({{at(2), at(5)}}, 2) == "");
+  CHECK_THAT(missing({{at(2), at(5)}}, 1),
+             StartsWith("no event from after the last outage was committed"));
+  const std::vector<Outage> late{{at(2), at(5)}, {at(9), at(15)}};
+  CHECK_THAT(missing(late, 2), StartsWith("no event from after the last outage was acknowledged"));
+  CHECK_THAT(missing({{at(2)}}, 2), StartsWith("the last outage did not end"));
+  CHECK(needs_more_input(late, sent));
+  CHECK_FALSE(needs_more_input({}, sent));
+  sent.failures.push_back({at(20), at(140), protocol::ErrorCode::none, 3});
+  CHECK_THAT(missing({{at(2), at(5)}}, 2), StartsWith("3 events were not acknowledged"));
+  CHECK_FALSE(needs_more_input(late, sent));
 }
 
 TEST_CASE("A deadline counts only while the cluster is available", "[torture]") {

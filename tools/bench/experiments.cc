@@ -73,7 +73,8 @@ Task<Measured> measure(Measurements* measurements, const Cell* cell) {
 Task<void> create_bench_topic(ClusterCommand* command, const Measurements* measurements,
                               const Workload& workload, const std::string& name) {
   return client::create_usable_topics(
-      command->cluster(), {{name, 1, workload.offer.fewest_replicas()}},
+      command->cluster(),
+      {{name, 1, workload.offer.fewest_replicas(), workload.offer.topic_config}},
       {.should_stop = [measurements] { return measurements->is_stopping(); }});
 }
 
@@ -158,6 +159,7 @@ int run(const ExperimentOptions& options) {
                            "-" + std::to_string(getpid());
   const std::string& prefix = options.guest.prefix;
   Workload workload{prefix + name + "-in", prefix + name, name, prefix};
+  workload.topic_config = options.guest.topic_config();
   if (const Result<void> fitted = fit_workload(**command, true, workload); !fitted)
     return report_error("bench", fitted.error());
   if (workload.offer.fewest_replicas() > 1)

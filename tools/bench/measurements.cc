@@ -93,8 +93,12 @@ Result<void> fit_workload(ClusterCommand& command, bool creates_topics, Workload
   const auto offer = survey(command, {workload.prefix + workload.name + "-",
                                       creates_topics,
                                       {client::TransactionalProducerOptions().transaction_timeout},
-                                      {client::GroupMemberOptions().session_timeout}});
+                                      {client::GroupMemberOptions().session_timeout},
+                                      {},
+                                      workload.topic_config});
   if (!offer) return offer.error();
+  if (!offer->plain_topic_refusal.empty())
+    return Error{ErrorKind::refused, offer->plain_topic_refusal};
   workload.offer = *offer;
   // Without --prefix the group and the ids begin differently, and may have ACLs of their own.
   return workload.prefix.empty() ? Result<void>() : offer->check_obstacles();

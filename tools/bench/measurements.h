@@ -36,6 +36,7 @@ struct Workload {
   std::string name;         // tells this run's group and transactional ids from others'
   std::string prefix = {};  // in front of those
   scenario::ClusterOffer offer = {};
+  scenario::TopicConfig topic_config = {};  // as the user gave it
 };
 
 // Sets the workload's offer. Errors: those of the survey, and its obstacles.

@@ -155,6 +155,7 @@ void add_bench(CLI::App& app, int& exit_code) {
       "contestant", "Run one measurement per line of standard input, such as 'group 256 500 100'");
   options->cluster.add_to(*contestant);
   options->guest.add_to(*contestant);
+  contestant->remove_option(contestant->get_option("--topic-config"));  // it creates no topic
   contestant->add_option("--input", options->workload.input, "Topic whose offsets are committed")
       ->required();
   contestant->add_option("--output", options->workload.output, "Topic to write to")->required();

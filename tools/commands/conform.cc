@@ -10,6 +10,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "minibroker/controller/topic_configuration.h"
 #include "protocol/base/terminal_text.h"
 #include "tools/cli/cluster_command.h"
 #include "tools/cli/complain.h"
@@ -77,11 +78,20 @@ Result<void> get_to_know(const ConformOptions& options, ClusterCommand* command,
   const Duration session = milliseconds(conform::Offer().session_timeout_ms);
   Result<scenario::ClusterOffer> offer = scenario::ClusterOffer();
   if (command != nullptr)
-    offer = survey(*command, {options.match.run_name + "-", true, {transaction}, {session}});
+    offer = survey(*command, {options.match.run_name + "-",
+                              true,
+                              {transaction},
+                              {session},
+                              {},
+                              options.guest.topic_config()});
   if (!offer) return offer.error();
   if (Result<void> checked = offer->check_obstacles(); !checked) return checked;
+  // Otherwise both sides would refuse every topic, and be equal.
+  if (!offer->plain_topic_refusal.empty() && !options.guest.topic_settings.empty())
+    return Error{ErrorKind::refused, offer->plain_topic_refusal};
   Result<conform::Acquaintance> known = conform::get_to_know(side, options.guest.prefix);
   if (!known) return known.error();
+  known->topic_config = options.guest.topic_config();
   known->offer.transaction_timeout_ms =
       to_milliseconds(offer->transaction_timeout.nearest(transaction));
   known->offer.session_timeout_ms = to_milliseconds(offer->session_timeout.nearest(session));
@@ -100,6 +110,9 @@ Result<void> make_opponent(const ConformOptions& options, Sides& sides) {
   Result<conform::Opponent> opponent =
       conform::opponent_of(*sides.one_side, sides.one.known, options.opponent);
   if (!opponent) return opponent.error();
+  if (const auto problem =
+          minibroker::topic_config_problem(options.guest.topic_config(), opponent->settings))
+    return invalid_argument("--topic-config must suit the minibroker too: " + *problem);
   sides.names.other = "minibroker " + opponent->settings.era.name;
   if (!options.is_json) {
     fmt::print("in-process: minibroker as Kafka {}\n", opponent->settings.era.name);
@@ -272,11 +285,14 @@ int report(const ConformOptions& options, const Outcome& outcome, const conform:
 }
 
 // Also after Ctrl-C, which ends only the programs; another one ends this too.
-bool remove_programs(ClusterCommand* command, const ConformOptions& options) {
+bool remove_programs(ClusterCommand* command, const conform::Side& side,
+                     const ConformOptions& options) {
   if (command == nullptr) return true;
   const std::string prefix = options.match.run_name + "-";
-  const bool is_clean =
-      clean_up(*command, "conform", {.prefix = prefix, .searches = options.guest.cleans});
+  scenario::RunNames names{.prefix = prefix, .searches = options.guest.cleans};
+  for (const std::string& id : side.transactional_ids)
+    if (options.guest.cleans && id.starts_with(prefix)) names.transactional_ids.insert(id);
+  const bool is_clean = clean_up(*command, "conform", names);
   if (!options.guest.cleans) return true;
   const auto deleted = command->run(conform::delete_acls(command->cluster(), prefix));
   if (deleted && deleted->ok()) return is_clean;
@@ -298,6 +314,10 @@ int run(ConformOptions options) {
   options.match.run_name = fmt::format("{}conform-{:x}", options.guest.prefix,
                                        to_timestamp(client::SystemClock().now()));
   options.opponent.topic_name = options.match.run_name + "-survey";
+  std::vector<std::string> conflicts;
+  scenario::merged_config({{"retention.ms", "-1"}}, options.guest.topic_config(),
+                          "a program with records from 1970", &conflicts);
+  for (const std::string& it : conflicts) complain("fencepost conform: {}\n", it);
   Result<std::unique_ptr<Sides>> made = make_sides(options);
   if (!made) return report_error("conform", made.error());
   const Sides& sides = **made;
@@ -307,8 +327,8 @@ int run(ConformOptions options) {
   if (obstacle.empty() && sides.other_command != nullptr) obstacle = sides.other_side->obstacle;
   const int exit_code = obstacle.empty() ? report(options, *outcome, sides.names)
                                          : report_error("conform", {ErrorKind::refused, obstacle});
-  bool is_clean = remove_programs(sides.one_command.get(), options);
-  is_clean &= remove_programs(sides.other_command.get(), options);
+  bool is_clean = remove_programs(sides.one_command.get(), *sides.one_side, options);
+  is_clean &= remove_programs(sides.other_command.get(), *sides.other_side, options);
   return is_clean || exit_code != exit_held ? exit_code : exit_not_held;
 }
 
@@ -405,7 +425,7 @@ void add_conform(CLI::App& app, int& exit_code) {
           "it heals; --out records the responses, and --replay compares with a recording")
       ->excludes("--bootstrap", "--against", "--feature", "--config", "--steps", "--command-config",
                  "-X", "--proxy", "--timeout", "--retries", "--fields");
-  for (const char* name : {"--prefix", "--clean"})
+  for (const char* name : {"--prefix", "--clean", "--topic-config"})
     conform->get_option(name)->excludes("--kafka", "--fields", "--degraded");
   conform->callback(
       [options, conform, &exit_code] { exit_code = run_chosen_comparison(*options, *conform); });

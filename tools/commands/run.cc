@@ -51,6 +51,8 @@ struct RunCommand {
   std::vector<std::string> kafka_folders;
   std::string wait_max;
   GuestOptions guest;
+  std::vector<int> brokers;
+  int jobs = 8;
   bool is_dry_run = false;
   bool is_strict = false;
   bool is_quiet = false;
@@ -110,6 +112,10 @@ Result<scenario::RunOptions> run_options(const RunCommand& command) {
         replay_arguments(command.cluster) + (command.guest.cleans ? " --clean" : "");
     if (!command.guest.prefix.empty())
       options.client_arguments += " --prefix=" + command.guest.prefix;
+    options.topic_config = command.guest.topic_config();
+    for (const std::string& it : command.guest.topic_settings)
+      options.client_arguments += " --topic-config " + shell_quoted(it);
+    options.brokers = command.brokers;
     options.cleans = command.guest.cleans;
     options.run_name = command.guest.prefix + new_run_name();
     options.ledger = std::make_shared<scenario::GuestLedger>(options.run_name + "-");
@@ -117,6 +123,8 @@ Result<scenario::RunOptions> run_options(const RunCommand& command) {
     return invalid_argument("--clean needs --bootstrap; other runs leave no topics behind");
   } else if (command.is_dry_run || !command.guest.prefix.empty()) {
     return invalid_argument("--prefix and --dry-run need --bootstrap");
+  } else if (!command.brokers.empty() || !command.guest.topic_settings.empty()) {
+    return invalid_argument("--broker and --topic-config need --bootstrap");
   }
   for (const std::string& folder : command.kafka_folders)
     options.client_arguments += " --kafka " + shell_quoted(folder);
@@ -212,13 +220,19 @@ int abandon_run(const RunCommand& command, const Error& error) {
 
 int report_guarantees(const RunCommand& command, const std::vector<scenario::Scenario>& scenarios,
                       const scenario::RunOptions& options) {
-  const Result<RunResults> results = run_guarantees(scenarios, options, command.cluster);
+  const Result<RunResults> results =
+      run_guarantees(scenarios, options, command.cluster, static_cast<std::size_t>(command.jobs));
   if (!results) return abandon_run(command, results.error());
   return conclude_run(command, scenarios, options, *results);
 }
 
 bool is_guarantee_file(const scenario::Scenario& file) {
   return file.guarantee.has_value();
+}
+
+// The rounds of many guarantees would leave hundreds of topics, so such a run always cleans up.
+bool is_guarantee_suite(const std::vector<scenario::Scenario>& scenarios) {
+  return scenarios.size() > 1 && std::ranges::all_of(scenarios, is_guarantee_file);
 }
 
 int report_steps(const RunCommand& command, const std::vector<scenario::Scenario>& scenarios,
@@ -257,12 +271,13 @@ int report_steps(const RunCommand& command, const std::vector<scenario::Scenario
 }
 
 int run_and_report(const RunCommand& command, const std::vector<scenario::Scenario>& scenarios,
-                   const scenario::RunOptions& options) {
+                   scenario::RunOptions options) {
+  const bool has_only_guarantees = std::ranges::all_of(scenarios, is_guarantee_file);
   const bool wants_steps = command.is_json || command.shows_wire || !command.html.empty() ||
                            (scenarios.size() == 1 && command.files.front() == scenarios[0].file);
-  if (wants_steps || !std::ranges::all_of(scenarios, is_guarantee_file))
-    return report_steps(command, scenarios, options);
-  return report_guarantees(command, scenarios, options);
+  if (has_only_guarantees && !wants_steps) return report_guarantees(command, scenarios, options);
+  if (is_guarantee_suite(scenarios)) options.refusal_wait = topic_refusal_wait;
+  return report_steps(command, scenarios, options);
 }
 
 // It does not connect to the cluster.
@@ -281,13 +296,18 @@ int print_dry_run(const RunCommand& command, const std::vector<scenario::Scenari
       }
       runs_any = true;
       if (depends_on_offer(it, variant)) say("  runs if the cluster has what the file asks for");
-      const std::string prefix = fmt::format("{}-{}-{}-", options.run_name, file + 1, i + 1);
-      for (const std::string& line : scenario::real_name_lines(it, variant, prefix))
+      const std::string prefix =
+          fmt::format("{}-{}-{}-{}", options.run_name, file + 1, i + 1, it.guarantee ? "*-" : "");
+      for (const std::string& line :
+           scenario::real_name_lines(it, variant, scenario::Naming(prefix)))
         say("  " + line);
       say("  ACLs: " + scenario::needed_acls(it, variant));
     }
   }
-  if (command.guest.cleans) say("--clean also needs DELETE on Topic and Group.");
+  if (command.guest.cleans)
+    say("--clean also needs DELETE on Topic and Group.");
+  else if (is_guarantee_suite(scenarios))
+    say("Removing the topics and groups also needs DELETE on Topic and Group.");
   say(fmt::format(
       "Nothing was sent. A run uses new names that begin with {}fencepost-, and refuses every "
       "request that would change another name.",
@@ -307,6 +327,8 @@ int run(const RunCommand& command) {
   if (!scenarios) return exit_wrong_input;
   if (const Result<void> selected = select_variants(*scenarios, *options); !selected)
     return report_error("run", selected.error());
+  if (!command.brokers.empty() && std::ranges::none_of(*scenarios, is_guarantee_file))
+    return refuse("fencepost run: --broker applies only to guarantees");
   if (command.is_dry_run) return print_dry_run(command, *scenarios, *options);
   if (!write_run_file(command.html, OutputKind::html, "") ||
       !write_run_file(command.junit, OutputKind::junit, ""))
@@ -323,11 +345,14 @@ int run(const RunCommand& command) {
     options->source = pool->get();
     return run_and_report(command, *scenarios, *options);
   }
-  if (!command.guest.cleans) return run_and_report(command, *scenarios, *options);
+  options->cleans |= !options->bootstrap.empty() && is_guarantee_suite(*scenarios);
+  if (!options->cleans) return run_and_report(command, *scenarios, *options);
   const RunCleaner cleaner(command.cluster, options->ledger);
   options->while_waiting = [&cleaner] { cleaner.exit_if_interrupted(); };
+  options->is_interrupted = [] { return RunCleaner::is_interrupted(); };
   const int exit_code = run_and_report(command, *scenarios, *options);
-  return cleaner.clean() || exit_code != exit_held ? exit_code : exit_not_held;
+  return cleaner.clean() || !command.guest.cleans || exit_code != exit_held ? exit_code
+                                                                            : exit_not_held;
 }
 
 void add_selection_and_verdict_options(CLI::App& app, RunCommand& command) {
@@ -335,6 +360,16 @@ void add_selection_and_verdict_options(CLI::App& app, RunCommand& command) {
                  "Run only the variants of this name; repeat for more")
       ->type_name("NAME")
       ->allow_extra_args(false);
+  app.add_option("--broker", command.brokers,
+                 "With --bootstrap, test guarantees on these brokers (default: all, up to 12)")
+      ->type_name("ID[,ID]")
+      ->delimiter(',')
+      ->check(CLI::Range(0, INT32_MAX).description(""))
+      ->allow_extra_args(false);
+  app.add_option("--jobs", command.jobs,
+                 "With --bootstrap, run at most this many guarantees at a time")
+      ->check(CLI::Range(1, 64))
+      ->capture_default_str();
   app.add_option("--junit", command.junit, "Also write JUnit XML, with one test for each variant")
       ->type_name("FILE");
   app.add_flag("--strict", command.is_strict,

@@ -22,9 +22,11 @@ struct RunResults {
 std::optional<std::string> missing_transactions(const std::vector<scenario::Scenario>& files,
                                                 const scenario::RunOptions& options);
 
-// Errors: those of cluster_access().
+inline constexpr Duration topic_refusal_wait = std::chrono::seconds(5);
+
+// `jobs` is the most that run at a time. Errors: those of cluster_access().
 Result<RunResults> run_guarantees(const std::vector<scenario::Scenario>& files,
                                   const scenario::RunOptions& options,
-                                  const ClusterOptions& cluster);
+                                  const ClusterOptions& cluster, std::size_t jobs);
 
 }  // namespace fencepost::tools

@@ -1,6 +1,8 @@
 #include "tools/commands/run_junit.h"
 
+#include "protocol/base/text.h"
 #include "tools/cli/junit_xml.h"
+#include "tools/scenario/verdict/guarantee_verdict.h"
 
 namespace fencepost::tools {
 
@@ -14,7 +16,12 @@ std::string run_junit_report(std::span<const scenario::VariantResult> results, b
     if (!test.message.empty())
       test.outcome = it.has_failed() || is_strict ? JunitOutcome::failure : JunitOutcome::skipped;
     test.details = it.replay;
-    if (!it.known_bug.empty()) test.output = "known bug: " + it.known_bug;
+    std::vector<std::string> lines;
+    if (!it.known_bug.empty()) lines.push_back("known bug: " + it.known_bug);
+    lines.push_back(scenario::coverage_text(it.brokers));
+    for (const std::string& part : it.brokers.left_out) lines.push_back("omits " + part);
+    std::erase(lines, "");
+    test.output = join(lines, "\n");
     suite.seconds += test.seconds;
     suite.cases.push_back(std::move(test));
   }

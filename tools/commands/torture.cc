@@ -17,6 +17,7 @@
 #include "tools/faults/proxy.h"
 #include "tools/scenario/language/values.h"
 #include "tools/torture/audit.h"
+#include "tools/torture/evidence.h"
 #include "tools/torture/options.h"
 #include "tools/torture/outages.h"
 #include "tools/torture/quota.h"
@@ -31,6 +32,8 @@ using client::Task;
 
 // For a worker that is asked to end: the last commit, and leaving the group.
 constexpr Duration patience_at_end = std::chrono::seconds(20);
+// After the last fault, for the writes and commits that a pass needs.
+constexpr Duration evidence_wait = std::chrono::minutes(1);
 
 struct Torture {
   const TortureOptions& options;
@@ -41,7 +44,7 @@ struct Torture {
   std::vector<std::unique_ptr<WorkerProcess>> workers;
   std::vector<std::unique_ptr<Proxy>> proxies;  // of each worker
   std::set<std::size_t> struck;                 // workers that something is being done to
-  bool is_over = false;                         // no more strikes and events
+  bool is_over = false;                         // no more strikes
   bool is_ending = false;                       // the workers have been asked to end
   bool is_interrupted = false;                  // nobody wants to wait any more
   std::optional<Error> failure;                 // why it cannot go on
@@ -51,6 +54,8 @@ struct Torture {
   std::vector<std::string> unknown = {};  // claims that could not be judged
   std::unique_ptr<client::ClusterClient> watch_client = command.make_client();
   std::optional<OutageWatch> watch = {};
+  TortureInput input = {};
+  Instant evidence_deadline = Instant::max();
 
   client::Clock& clock() { return command.clock(); }
   // Before somebody looks again.
@@ -131,7 +136,7 @@ asio::awaitable<void> cut_off(Torture& torture, Instant begin, Strike strike) {
 
 asio::awaitable<void> begin_again(Torture& torture, Instant begin, Strike strike) {
   co_await torture.wait(strike.until_next_life);
-  if (torture.is_interrupted) co_return;
+  if (torture.failure || torture.is_ending) co_return;
   Result<void> started = torture.workers[strike.worker]->start();
   report_strike(torture, begin, strike.worker, started.ok() ? "restarted" : started.error().text);
 }
@@ -203,6 +208,7 @@ asio::awaitable<std::int64_t> strike_workers(Torture* torture, Instant begin) {
   const Instant end = begin + torture->duration;
   while (torture->clock().now() < end && !torture->is_over && !torture->produced) {
     co_await torture->wait(torture->moment(300, 2'000));
+    if (torture->is_over) break;
     const Strike strike = draw_strike(*torture);
     const std::size_t struck_max = std::max<std::size_t>(torture->workers.size() - 1, 1);
     if (torture->struck.size() >= struck_max || torture->struck.contains(strike.worker)) continue;
@@ -241,13 +247,20 @@ asio::awaitable<void> end_workers(Torture& torture, Instant begin) {
   }
 }
 
+bool may_await_evidence(Torture& torture) {
+  const std::vector<Outage>& outages = torture.watch->outages();
+  if (torture.is_interrupted && !outages.empty() && !outages.back().end) return false;
+  return !torture.failure && torture.clock().now() < torture.evidence_deadline;
+}
+
 asio::awaitable<void> keep_producing(Torture* torture) {
-  const TortureOptions& options = torture->options;
-  const TortureInput input{options.seed, static_cast<std::uint64_t>(options.keys),
-                           options.events_per_second, options.quota_bytes_per_second > 0};
+  const InputStop should_stop = [torture](const SentInput& sent) {
+    return torture->is_over &&
+           !(may_await_evidence(*torture) && needs_more_input(torture->watch->outages(), sent));
+  };
   Result<SentInput> produced =
       co_await produce_events(torture->command.cluster(), torture->command.io().get_executor(),
-                              torture->topics, input, &torture->is_over);
+                              torture->topics, torture->input, should_stop);
   if (!produced) give_up(*torture, produced.error());
   torture->produced.emplace(std::move(produced));
 }
@@ -293,9 +306,23 @@ asio::awaitable<bool> settle(Torture* torture) {
   co_return lateness == Lateness::late;
 }
 
+// After Ctrl-C the workers need not catch up, but a pass still needs a commit in each partition.
+asio::awaitable<void> await_commits(Torture* torture) {
+  while (may_await_evidence(*torture)) {
+    const auto offsets = offsets_after(torture->watch->outages(), torture->produced->value());
+    if (std::ranges::count(offsets, -1) != 0) co_return;
+    const bool is_done =
+        co_await has_committed_past(torture->command.cluster(), torture->topics, offsets);
+    if (is_done) co_return;
+    co_await torture->clock().sleep_until(torture->clock().now() + milliseconds(200));
+  }
+}
+
 // Adds what is broken to torture->broken. It begins again if an outage made it fail.
 Task<void> check_topics(Torture* torture, bool is_settled, std::int64_t strikes) {
   const SentInput& sent = torture->produced->value();
+  // No worker has met an outage that begins during the audit.
+  const std::vector<Outage> outages = torture->watch->outages();
   const AuditScope scope{runs_sessions(torture->options), is_settled};
   const Instant begin = torture->clock().now();
   client::ClusterClient& cluster = torture->command.cluster();
@@ -306,19 +333,14 @@ Task<void> check_topics(Torture* torture, bool is_settled, std::int64_t strikes)
     audit = co_await audit_topics(cluster, torture->topics, sent, scope);
   }
   torture->broken.insert(torture->broken.end(), audit->broken.begin(), audit->broken.end());
-  const int outages = torture->watch->outages();
-  say(fmt::format(
-      "{} faults, {}{}", strikes, audit->evidence,
-      outages == 0 ? "" : fmt::format(", {} outage{}", outages, outages == 1 ? "" : "s")));
-  if (sent.unacknowledged > 0) {
-    std::string text =
-        fmt::format("{} events were not acknowledged: {}", sent.unacknowledged, sent.last_failure);
-    if (outages > 0)
-      say(text);
-    else
-      torture->unknown.push_back(std::move(text));
-  }
-  if (sent.acknowledged == 0) torture->unknown.emplace_back("no event was acknowledged");
+  const std::size_t count = outages.size();
+  say(fmt::format("{} faults, {}{}", strikes, audit->evidence,
+                  count == 0 ? "" : fmt::format(", {} outage{}", count, count == 1 ? "" : "s")));
+  const std::vector<std::string> missing = missing_evidence(outages, sent, audit->committed);
+  torture->unknown.insert(torture->unknown.end(), missing.begin(), missing.end());
+  if (missing.empty() && !sent.failures.empty())
+    say(fmt::format("{} events were not acknowledged during outages: {}", sent.unacknowledged,
+                    sent.failures.back().text));
   co_return Result<void>();
 }
 
@@ -332,11 +354,14 @@ Task<void> run_torture(Torture* torture) {
   torture->watch.emplace(
       *torture->watch_client, torture->topics.names(),
       [torture, begin](const std::string& it) { report_event(*torture, begin, it); });
-  asio::co_spawn(torture->command.io(), torture->watch->run(), asio::detached);
+  asio::co_spawn(torture->command.io(), torture->watch->run(torture->timeouts.live_brokers),
+                 asio::detached);
   const std::int64_t strikes = co_await strike_workers(torture, begin);
   torture->is_over = true;
+  torture->evidence_deadline = torture->clock().now() + evidence_wait;
   while (!torture->produced.has_value()) co_await torture->pause();
   const bool is_settled = co_await settle(torture);
+  if (!is_settled) co_await await_commits(torture);
   co_await end_workers(*torture, begin);
   Result<void> checked;
   if (torture->failure.has_value())
@@ -377,7 +402,7 @@ Result<void> add_workers(Torture& torture, const std::filesystem::path& folder) 
 // What was done so far is checked all the same.
 void interrupt(Torture& torture) {
   torture.is_over = torture.is_interrupted = true;
-  say("stopping the workers; a second signal kills them");
+  say("stopping the workers once each partition has a commit; a second signal kills them");
 }
 
 int report(const Torture& torture) {
@@ -405,6 +430,7 @@ int prepare_and_run(Torture& torture, const std::filesystem::path& folder) {
   say(fmt::format("topics {} and {}, logs of the workers in {}", torture.topics.input,
                   torture.topics.snapshots, folder.string()));
   say(torture.timeouts.replication);
+  for (const std::string& it : torture.timeouts.conflicts) say(it);
   if (torture.timeouts.is_session_assumed)
     say("the brokers do not show group.consumer.session.timeout.ms, so pauses assume its default");
   std::optional<Result<void>> ended =
@@ -424,6 +450,13 @@ int run(const TortureOptions& options) {
   const std::string name = options.guest.prefix + "torture-" +
                            std::to_string(to_timestamp((*command)->clock().now())) + "-" +
                            std::to_string(getpid());
+  TortureTopics topics{name + "-in", name + "-state", name, options.partitions, options.replicas};
+  if (options.has_output) topics.output = name + "-out";
+  topics.config = options.guest.topic_config();
+  if (const Result<void> kept = check_retention(topics, *duration); !kept)
+    return report_error("torture", kept.error());
+  const Result<TortureInput> input = input_of(options, **command);
+  if (!input) return report_error("torture", input.error());
   const std::filesystem::path folder = options.log_folder.empty()
                                            ? std::filesystem::temp_directory_path() / name
                                            : std::filesystem::path(options.log_folder);
@@ -431,11 +464,10 @@ int run(const TortureOptions& options) {
   const bool is_new_folder = std::filesystem::create_directories(folder, failure);
   if (failure)
     return report_error("torture", Error{ErrorKind::io, "cannot create " + folder.string()});
-  TortureTopics topics{name + "-in", name + "-state", name, options.partitions, options.replicas};
-  if (options.has_output) topics.output = name + "-out";
   Torture torture{options, **command, topics, *duration, Random(options.seed, "plan"),
                   {},      {},        {},     false,     false,
                   false,   {},        {},     {}};
+  torture.input = *input;
   const int exit_code = prepare_and_run(torture, folder);
   // It stays if a worker has written its log there.
   if (is_new_folder) std::filesystem::remove(folder, failure);

@@ -61,9 +61,25 @@ std::string obstacle_in(ApiKey api, const json& answer) {
     return "the cluster throttles the programs' topics; raise the user's controller_mutation_rate";
   for (const json& it : answer.value("topics", json::array()))
     if (it.value("errorCode", 0) == static_cast<int>(ErrorCode::policy_violation))
-      return "the cluster's topic policy refuses the programs' topics, which cannot be adapted: " +
+      return "the cluster's topic policy refuses the programs' topics, which cannot be adapted "
+             "except by --topic-config: " +
              it.value("errorMessage", json()).dump();
   return "";
+}
+
+std::string with_topic_config(const std::string& request, const Acquaintance& known) {
+  json body = json::parse(request);
+  if (known.topic_config.empty() || !body["topics"].is_array()) return request;
+  for (json& topic : body["topics"]) {
+    if (!topic.is_object() || !(topic["configs"].is_null() || topic["configs"].is_array()))
+      continue;
+    std::map<std::string, std::string> open = known.topic_config;
+    for (const json& it : topic["configs"])
+      if (it.contains("name") && it["name"].is_string()) open.erase(it["name"].get<std::string>());
+    for (const auto& [key, value] : open)
+      topic["configs"].push_back({{"name", key}, {"value", value}});
+  }
+  return body.dump(-1, ' ', false, json::error_handler_t::replace);
 }
 
 // A partition leader that is told CONCURRENT_TRANSACTIONS asks a few times itself.
@@ -193,6 +209,7 @@ client::Task<std::shared_ptr<Connection>> Player::connect(const Step& step, std:
   client::Address address = known_.address;
   const std::optional<Coordinated> it =
       coordinated_of(step.api, json::parse(request, nullptr, false));
+  if (step.api == ApiKey::init_producer_id && it) side_.transactional_ids.insert(it->key);
   if (const auto placed = side_.broker_for(topic_asked(step, it, bindings_))) {
     address = *placed;
   } else if (known_.offer.broker_count > 1 && step.api != ApiKey::produce && it) {
@@ -232,6 +249,7 @@ asio::awaitable<void> Player::ask(std::shared_ptr<Asking> asking) {
       asking->answer = Answer{request.error().text, {}, false, false};
       co_return;
     }
+    if (step.api == ApiKey::create_topics) *request = with_topic_config(*request, known_);
     const auto document = protocol::JsonDocument::parse(*request);
     Result<Frame> body = document ? api->request.from_json(document->root(), step.version)
                                   : Result<Frame>(document.error());

@@ -2,13 +2,14 @@
 
 #include <csignal>
 
+#include <atomic>
 #include "tools/scenario/guest/guest_command.h"
 
 namespace fencepost::tools {
 
 namespace {
 
-volatile std::sig_atomic_t deferred_signal = 0;
+std::atomic<int> deferred_signal = 0;
 
 void defer_signal(int number) {
   deferred_signal = number;
@@ -32,6 +33,10 @@ bool RunCleaner::clean() const {
   report_error("run", {command.error().kind, "cannot delete the topics and groups " + names.prefix +
                                                  "*: " + command.error().text});
   return false;
+}
+
+bool RunCleaner::is_interrupted() {
+  return deferred_signal != 0;
 }
 
 void RunCleaner::exit_if_interrupted() const {

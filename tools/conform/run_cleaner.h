@@ -17,6 +17,8 @@ class RunCleaner {
   // Aborts the run's open transactions, and deletes its groups and topics. Kafka cannot delete a
   // transactional id. Returns false, with a message for each, if anything else is left.
   [[nodiscard]] bool clean() const;
+  // Any thread may ask.
+  static bool is_interrupted();
   // After a signal, cleans and ends the process by that signal.
   void exit_if_interrupted() const;
 

@@ -8,6 +8,8 @@
 #include <optional>
 #include <string>
 
+#include <map>
+#include <set>
 #include "client/routing/cluster_client.h"
 #include "minibroker/settings.h"
 #include "tools/cli/cluster_command.h"
@@ -41,6 +43,8 @@ class Side {
   // A quota or policy that has refused a program's request. It interrupts an existing cluster's
   // side.
   std::string obstacle;
+  // That programs have initialized. Before Kafka 3.0, no request lists them.
+  std::set<std::string> transactional_ids;
 };
 
 // A side in a simulated world, or on a throw-away cluster.
@@ -74,6 +78,7 @@ struct Acquaintance {
   Duration join_delay{};           // group.initial.rebalance.delay.ms, as far as it is known
   Duration assignment_interval{};  // group.consumer.assignment.interval.ms, likewise
   int controller_id = -1;
+  std::map<std::string, std::string> topic_config = {};  // for keys that a new topic leaves open
 };
 
 // Asks what the cluster offers, and has it create the coordinators' topics and load them, so that

@@ -16,6 +16,7 @@ client::Task<TortureAudit> audit_topics(client::ClusterClient& cluster, TortureT
     Result<SeenPartition> seen = co_await read_partition(cluster, topics, i);
     if (!seen) co_return seen.error();
     seen->is_settled = scope.is_settled;
+    audit.committed.push_back(seen->committed_offset);
     snapshots += seen->snapshots.size();
     note(broken_input(*seen, sent.partitions.at(static_cast<std::size_t>(i))));
     note(scope.has_sessions ? broken_progress(*seen) : broken_claims(*seen));

@@ -15,7 +15,8 @@ struct AuditScope {
 
 struct TortureAudit {
   std::vector<std::string> broken;
-  std::string evidence;  // "409 events, 380 snapshots"
+  std::string evidence;                 // "409 events, 380 snapshots"
+  std::vector<std::int64_t> committed;  // the group's offset in each partition
 };
 
 // `sent` must outlive the call. Errors: those of read_partition().

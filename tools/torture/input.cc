@@ -61,12 +61,13 @@ struct AwaitedBatch {
 };
 
 void send_event(client::ProducePipeline& pipeline, const TopicPartition& partition,
-                protocol::NewRecord record, SentInput& sent, std::vector<AwaitedBatch>& awaited) {
+                protocol::NewRecord record, Instant now, SentInput& sent,
+                std::vector<AwaitedBatch>& awaited) {
   std::vector<SentEvent>& events = sent.partitions[static_cast<std::size_t>(partition.partition)];
   const std::int64_t number = std::ssize(events);
   record.headers.push_back(
       {std::string(number_header_name), SharedBytes::copy_of(std::to_string(number))});
-  events.push_back({event_digest(record)});
+  events.push_back({.digest = event_digest(record), .sent_at = now});
   ++sent.unacknowledged;
   client::ProduceBatch* batch = pipeline.enqueue(partition, record);
   if (batch == nullptr || batch->receipt != nullptr) return;
@@ -74,9 +75,40 @@ void send_event(client::ProducePipeline& pipeline, const TopicPartition& partiti
   awaited.push_back({batch->receipt, &events, number - batch->last_index()});
 }
 
-void take_receipt(const AwaitedBatch& batch, SentInput& sent) {
+// Few or skewed keys would leave a partition without the events that show that it works.
+std::int32_t partition_by_key(protocol::NewRecord& record, std::int32_t drawn,
+                              const SentInput& sent, Instant now) {
+  const auto count = static_cast<std::int32_t>(sent.partitions.size());
+  const std::vector<SentEvent>& events = sent.partitions[static_cast<std::size_t>(drawn)];
+  const bool is_idle = events.empty() || now - events.back().sent_at > std::chrono::seconds(2);
+  for (int i = 0;; ++i) {
+    const std::int32_t partition = client::partition_of_key(text_or_empty(record.key), count);
+    if (!is_idle || partition == drawn) return partition;
+    record.key = SharedBytes::copy_of("idle" + std::to_string(i));
+  }
+}
+
+Error input_refusal(const client::ProducerOutcome& outcome, const TortureInput& input) {
+  using enum protocol::ErrorCode;
+  Error error = client::error_of(outcome);
+  if (outcome.error_code == cluster_authorization_failed)
+    error.text +=
+        "; an idempotent producer needs the ACL WRITE on Topic, and before Kafka 2.8 "
+        "IDEMPOTENT_WRITE on Cluster";
+  else if (!input.codec && client::cause_of(outcome.error_code) == client::Cause::invalid)
+    error.text += "; if the cluster allows only one codec, name it with -X compression.type";
+  return error;
+}
+
+// `flush` has the events of this flush that no receipt has accounted for yet.
+void take_receipt(const AwaitedBatch& batch, FailedWrite& flush, SentInput& sent) {
   for (const auto& [first_index, part] : batch.receipt->parts) {
-    if (part.failure != nullptr) continue;
+    flush.events -= part.record_count;
+    if (part.failure != nullptr) {
+      sent.failures.push_back({flush.sent_at, flush.failed_at, part.failure->error_code,
+                               part.record_count, part.failure->text});
+      continue;
+    }
     sent.acknowledged += part.record_count;
     sent.unacknowledged -= part.record_count;
     for (std::int64_t i = 0; i < part.record_count; ++i) {
@@ -92,12 +124,13 @@ void take_receipt(const AwaitedBatch& batch, SentInput& sent) {
 
 client::Task<SentInput> produce_events(client::ClusterClient& cluster,
                                        asio::any_io_executor executor, TortureTopics topics,
-                                       TortureInput input, const bool* should_stop) {
+                                       TortureInput input, InputStop should_stop) {
   constexpr int rounds_per_second = 50;
   std::vector<std::unique_ptr<client::TransactionalProducer>> producers;  // by codec
   for (int id = 0; protocol::compression_of(id); ++id) {
     client::TransactionalProducerOptions options;
     options.pipeline.compression = static_cast<protocol::CompressionType>(id);
+    options.pipeline.compression_level = input.compression_level;
     producers.push_back(
         std::make_unique<client::TransactionalProducer>(executor, cluster, options));
   }
@@ -107,22 +140,25 @@ client::Task<SentInput> produce_events(client::ClusterClient& cluster,
   sent.partitions.resize(static_cast<std::size_t>(topics.partitions));
   do {
     client::TransactionalProducer& producer =
-        *producers[static_cast<std::size_t>(generator.codec())];
+        *producers[static_cast<std::size_t>(input.codec.value_or(generator.codec()))];
     std::vector<AwaitedBatch> awaited;
-    for (int i = 0; i < std::max(input.events_per_second / rounds_per_second, 1); ++i) {
+    const Instant now = cluster.clock().now();
+    const int count = std::max(input.events_per_second / rounds_per_second, 1);
+    for (int i = 0; i < count; ++i) {
       auto partition = static_cast<std::int32_t>(random.below(sent.partitions.size()));
       protocol::NewRecord record = draw_event(input, random, generator);
-      if (!topics.output.empty())
-        partition = client::partition_of_key(text_or_empty(record.key), topics.partitions);
-      send_event(producer.pipeline(), {topics.input, partition}, std::move(record), sent, awaited);
+      if (!topics.output.empty()) partition = partition_by_key(record, partition, sent, now);
+      send_event(producer.pipeline(), {topics.input, partition}, std::move(record), now, sent,
+                 awaited);
     }
     const client::ProducerOutcome outcome = co_await producer.flush();
-    if (outcome.verdict == client::Verdict::refused) co_return client::error_of(outcome);
-    if (!outcome.ok()) sent.last_failure = outcome.text;
-    for (const AwaitedBatch& it : awaited) take_receipt(it, sent);
+    if (outcome.verdict == client::Verdict::refused) co_return input_refusal(outcome, input);
+    FailedWrite flush{now, cluster.clock().now(), outcome.error_code, count, outcome.text};
+    for (const AwaitedBatch& it : awaited) take_receipt(it, flush, sent);
+    if (flush.events > 0) sent.failures.push_back(std::move(flush));
     co_await cluster.clock().sleep_until(cluster.clock().now() +
                                          milliseconds(1000 / rounds_per_second));
-  } while (!*should_stop);
+  } while (!should_stop(sent));
   co_return sent;
 }
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "protocol/base/time.h"
 #include "tools/torture/claims.h"
 
 namespace fencepost::tools {
@@ -15,6 +16,7 @@ struct SentEvent {
   std::uint64_t digest = 0;
   bool is_acknowledged = false;  // if not, it may be in the log or not
   std::int64_t offset = -1;      // -1 also if a broker acknowledged a retry without its offset
+  Instant sent_at{};
 };
 
 // `sent` has the partition's events by their number. Returns one sentence, with a count and the

@@ -58,6 +58,18 @@ void TortureOptions::add_to(CLI::App& torture) {
   simulated.add_to(torture);
 }
 
+Result<TortureInput> input_of(const TortureOptions& options, const ClusterCommand& command) {
+  TortureInput input{options.seed, static_cast<std::uint64_t>(options.keys),
+                     options.events_per_second, options.quota_bytes_per_second > 0};
+  if (!client::SettingReader(command.access().configuration.settings()).is_set("compression.type"))
+    return input;
+  const Result<client::TransactionalProducerOptions> producer = command.producer_options();
+  if (!producer) return producer.error();
+  input.codec = producer->pipeline.compression;
+  input.compression_level = producer->pipeline.compression_level;
+  return input;
+}
+
 std::vector<std::string> worker_arguments(const TortureOptions& options,
                                           const TortureTopics& topics,
                                           const TortureTimeouts& timeouts,

@@ -7,6 +7,7 @@
 
 #include "tools/cli/cluster_command.h"
 #include "tools/scenario/guest/guest_command.h"
+#include "tools/torture/input.h"
 #include "tools/torture/setup.h"
 #include "tools/torture/simulated.h"
 #include "tools/torture/topics.h"
@@ -33,6 +34,9 @@ struct TortureOptions {
 
   void add_to(CLI::App& torture);
 };
+
+// Error invalid_argument if the producer settings do not fit each other.
+Result<TortureInput> input_of(const TortureOptions& options, const ClusterCommand& command);
 
 std::vector<std::string> worker_arguments(const TortureOptions& options,
                                           const TortureTopics& topics,

@@ -17,10 +17,8 @@ constexpr Duration broker_silence_max = std::chrono::seconds(5);
 
 Lateness judge_lateness(Instant begin, Duration allowed, std::optional<Instant> last_outage,
                         Instant now) {
-  // A client may learn of the end of an outage only when its request times out.
-  constexpr Duration recovery = std::chrono::seconds(30);
   constexpr Duration outage_max = std::chrono::minutes(10);
-  const Instant available = last_outage ? std::max(begin, *last_outage + recovery) : begin;
+  const Instant available = last_outage ? std::max(begin, *last_outage + outage_recovery) : begin;
   if (now >= available + allowed) return Lateness::late;
   return now >= begin + allowed + outage_max ? Lateness::unknown : Lateness::none;
 }
@@ -45,30 +43,41 @@ asio::awaitable<std::string> OutageWatch::find_problem() {
   ids.reserve(metadata->brokers.size());
   for (const auto& it : metadata->brokers) ids.push_back(it.node_id);
   std::ranges::sort(ids);
+  seen_up_.insert(ids.begin(), ids.end());
+  for (const int id : seen_up_)
+    if (!std::ranges::binary_search(ids, id)) co_return fmt::format("broker {} is down", id);
+  // A follower that lags is no outage, but an outage lasts until the replicas have caught up.
+  std::string lag;
   for (const auto& topic : metadata->topics)
     for (const auto& it : topic.partitions) {
-      for (const std::int32_t id : it.replica_nodes)
-        if (!std::ranges::binary_search(ids, id)) co_return fmt::format("broker {} is down", id);
       if (it.leader_id < 0) co_return "a partition has no leader";
+      for (const std::int32_t id : it.replica_nodes)
+        if (!problem_.empty() && seen_up_.contains(id) && std::ranges::count(it.isr_nodes, id) == 0)
+          lag = fmt::format("broker {} is not in sync", id);
     }
   std::vector<std::string> problems(ids.size());
   const client::IndexedJob ask = [&](std::size_t i) { return ask_broker(ids[i], &problems[i]); };
   co_await client::run_concurrently(ids.size(), ask);
   std::erase(problems, "");
-  co_return problems.empty() ? std::string() : problems.front();
+  co_return problems.empty() ? lag : problems.front();
 }
 
-asio::awaitable<void> OutageWatch::run() {
+asio::awaitable<void> OutageWatch::run(std::set<int> live) {
   client::Clock& clock = cluster_.clock();
+  seen_up_ = std::move(live);
   while (!is_stopped_) {
     const Instant begin = clock.now();
-    asked_at_ = begin;
+    const Instant previous = std::exchange(asked_at_, begin).value_or(begin);
     std::string problem = co_await find_problem();
     if (is_stopped_) break;
     if (problem.empty() && clock.now() - begin > broker_silence_max)
       problem = "a broker responds slowly";
     if (!problem.empty() || !problem_.empty()) last_outage_ = clock.now();
-    if (!problem.empty() && problem_.empty()) ++outages_;
+    if (!problem.empty() && problem_.empty()) outages_.push_back({previous});
+    if (!problem.empty())
+      outages_.back().problem = problem;
+    else if (!problem_.empty())
+      outages_.back().end = clock.now();
     if (problem != problem_) on_change_(problem.empty() ? "all brokers are up" : problem);
     problem_ = std::move(problem);
     co_await clock.sleep_until(clock.now() + milliseconds(500));

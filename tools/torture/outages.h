@@ -8,9 +8,19 @@
 #include <utility>
 #include <vector>
 
+#include <set>
 #include "client/routing/cluster_client.h"
 
 namespace fencepost::tools {
+
+// A client may learn of the end of an outage only when its request times out.
+inline constexpr Duration outage_recovery = std::chrono::seconds(30);
+
+struct Outage {
+  Instant begin{};  // the last moment at which the cluster was seen available
+  std::optional<Instant> end = {};
+  std::string problem = {};  // the latest, such as "broker 2 is down"
+};
 
 enum class Lateness {
   none,
@@ -31,13 +41,13 @@ class OutageWatch {
               std::function<void(const std::string&)> on_change)
       : cluster_(cluster), topics_(std::move(topics)), on_change_(std::move(on_change)) {}
 
-  // Asks every broker twice a second, until stop().
-  asio::awaitable<void> run();
+  // Asks every broker twice a second, until stop(). `live` were up when the topics were created.
+  asio::awaitable<void> run(std::set<int> live);
   // Waits for the end of run().
   asio::awaitable<void> stop();
 
   [[nodiscard]] Lateness lateness(Instant begin, Duration allowed) const;
-  [[nodiscard]] int outages() const { return outages_; }
+  [[nodiscard]] const std::vector<Outage>& outages() const { return outages_; }
 
  private:
   // Empty if the cluster is available.
@@ -50,7 +60,9 @@ class OutageWatch {
   std::string problem_;
   std::optional<Instant> asked_at_;  // of the latest round, while run() runs
   std::optional<Instant> last_outage_;
-  int outages_ = 0;
+  std::vector<Outage> outages_;
+  // A broker that was down from the start is no outage, because the topics work without it.
+  std::set<int> seen_up_;
   bool is_stopped_ = false;
 };
 

@@ -13,6 +13,8 @@ struct TortureTimeouts {
   bool is_session_assumed =
       false;                     // the brokers choose it, and the user may not read their setting
   std::string replication = {};  // for people: the topics' replicas, and the brokers that are up
+  std::set<int> live_brokers = {};
+  std::vector<std::string> conflicts = {};  // with --topic-config
 };
 
 // Waits until a broker responds. While nothing listens at the bootstrap addresses, the cluster may
@@ -25,6 +27,9 @@ client::Task<void> wait_for_broker(client::ClusterClient& cluster, client::Trans
 // of create_usable_topics().
 client::Task<TortureTimeouts> prepare_cluster(client::ClusterClient& cluster, TortureTopics topics,
                                               bool has_consumer_protocol);
+
+// Error invalid_argument if --topic-config lets the brokers delete input before the audit reads it.
+Result<void> check_retention(const TortureTopics& topics, Duration duration);
 
 scenario::RunNames names_to_remove(const TortureTopics& topics);
 

@@ -84,6 +84,10 @@ void SimulatedTorture::add_to(CLI::App& torture) {
   torture.add_flag("--trace", traces, "Print faults, cluster events and the workers' logs")
       ->needs(simulated)
       ->excludes(threads);
+  torture
+      .add_flag("--all-rows", shows_all_rows,
+                "Also list the paths and situations that no run reached")
+      ->needs(simulated);
 }
 
 int SimulatedTorture::run(std::uint64_t seed, const std::string& fence) const {
@@ -107,8 +111,15 @@ int SimulatedTorture::run(std::uint64_t seed, const std::string& fence) const {
     if (shows_progress) complain("\rrun {} of {}", current - seed + 1, runs);
   };
   for (const int signal : {SIGABRT, SIGSEGV}) std::signal(signal, print_crash_note);
-  const simulation::SimulationReport report = simulation::simulate(options);
+  simulation::SimulationReport report = simulation::simulate(options);
   if (shows_progress) complain("\n");
+  std::size_t hidden = 0;
+  for (auto* rows :
+       {&report.paths, &report.situations, &report.permitted, &report.excused, &report.warnings})
+    if (!shows_all_rows)
+      hidden += std::erase_if(*rows, [](const auto& it) { return it.second.runs == 0; });
+  if (hidden > 0 && report.ok())
+    fmt::print("Rows that no run reached: {}. --all-rows lists them.\n\n", hidden);
   fmt::print("{}", to_string(report));
   if (report.ok()) return exit_held;
   if (report.failure->symptom == simulation::Symptom::unproven) return exit_not_held;

@@ -13,6 +13,7 @@ struct SimulatedTorture {
   int jobs = 1;
   std::string faults;  // "2,5" or "none"; empty: all
   bool traces = false;
+  bool shows_all_rows = false;
 
   // Call it last: --simulated excludes the options for real clusters that were added before.
   void add_to(CLI::App& torture);

@@ -32,6 +32,11 @@ Task<void> read_all(client::ClusterClient& cluster, TopicPartition partition,
     policy.time_max = deadline - cluster.clock().now();
     auto fetched = co_await client::run_with_retries(cluster.clock(), policy, cluster.seed(), poll);
     if (!fetched) co_return fetched.error();
+    if (fetched->error_code == ErrorCode::offset_out_of_range)
+      co_return Error{ErrorKind::refused,
+                      to_string(partition) + " no longer has offset " + std::to_string(position) +
+                          ", so the run cannot be judged; if retention deleted it, raise "
+                          "retention.ms or retention.bytes with --topic-config"};
     if (fetched->error_code != ErrorCode::none)
       co_return client::error_of("Fetch of " + to_string(partition), fetched->error_code);
     if (reader.position() > position) deadline = cluster.clock().now() + patience;
@@ -65,6 +70,20 @@ asio::awaitable<bool> is_read_to_end(client::ClusterClient& cluster, TortureTopi
         cluster, owner.input, client::latest_timestamp, client::IsolationLevel::read_uncommitted,
         owner.recovery.stall_timeout, should_stop);
     if (!committed || !end || *committed < *end) co_return false;
+  }
+  co_return true;
+}
+
+asio::awaitable<bool> has_committed_past(client::ClusterClient& cluster, TortureTopics topics,
+                                         std::vector<std::int64_t> offsets) {
+  fencing::PartitionOwnerOptions owner;
+  owner.group_id = topics.group;
+  owner.recovery.stall_timeout = std::chrono::seconds(5);
+  owner.input = {topics.input, 0};
+  for (const std::int64_t offset : offsets) {
+    const auto committed = co_await fencing::committed_offset(cluster, owner);
+    if (!committed || committed->offset <= offset) co_return false;
+    ++owner.input.partition;
   }
   co_return true;
 }

@@ -17,7 +17,7 @@ inline std::vector<DrawnCluster> drawn_clusters(std::uint64_t usual_count) {
   };
   std::vector<DrawnCluster> clusters;
   while (clusters.size() < number("CLUSTERS", usual_count))
-    clusters.push_back(draw_cluster(number("FENCEPOST_SEED", 1) + clusters.size()));
+    clusters.push_back(draw_shared_cluster(number("FENCEPOST_SEED", 1) + clusters.size()));
   return clusters;
 }
 

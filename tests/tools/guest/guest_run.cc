@@ -8,14 +8,17 @@
 
 namespace fencepost::tests {
 
-GuestRun run_as_guest(const DrawnCluster& cluster, const scenario::Scenario& file) {
+GuestRun run_as_guest(const DrawnCluster& cluster, const scenario::Scenario& file,
+                      const std::vector<int>& brokers) {
   LiveCluster live(start_cluster(cluster));
   scenario::RunOptions options;
   options.host = {std::shared_ptr<void>(), live.world.get()};
   options.bootstrap = live.world->bootstrap();
   options.run_name = std::string(tenant_prefix) + "run";
   options.ledger = std::make_shared<scenario::GuestLedger>(options.run_name + "-");
+  options.brokers = brokers;
   options.cleans = true;
+  options.topic_config = cluster.topic_config;
   const auto survey = [&live](const scenario::ClusterWishes& wishes) {
     return live.run(scenario::survey_cluster(live.client, wishes));
   };

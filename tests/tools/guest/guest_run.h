@@ -16,7 +16,8 @@ struct GuestRun {
   std::string text = {};
 };
 
-// The test fails if the run leaves anything behind.
-GuestRun run_as_guest(const DrawnCluster& cluster, const scenario::Scenario& file);
+// The test fails if the run leaves anything behind. `brokers` are those of --broker.
+GuestRun run_as_guest(const DrawnCluster& cluster, const scenario::Scenario& file,
+                      const std::vector<int>& brokers = {});
 
 }  // namespace fencepost::tests

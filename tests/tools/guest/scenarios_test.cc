@@ -59,7 +59,21 @@ bool is_justified(const std::string& reason, const Scenario& file, const std::st
   for (const minibroker::Feature& it : minibroker::Era().features())
     if (names(it.name) && (has_proxy || era != minibroker::era_4_4())) return true;
   return (names("the ACL") && !cluster.acls.empty()) ||
+         (names("quota") && cluster.quirks.withheld_percent > 50) ||
          (names("round trip") && cluster.round_trip > milliseconds(100));
+}
+
+std::set<int> live_brokers(const DrawnCluster& cluster) {
+  std::set<int> ids;
+  for (int id = 1; id <= cluster.settings.broker_count; ++id)
+    if (id != cluster.down_broker) ids.insert(id);
+  return ids;
+}
+
+scenario::GuaranteeVerdict guarantee_on(const DrawnCluster& cluster, const std::string& name) {
+  Scenario file = scenario::from_file("scenarios/guarantees/" + name + ".yaml");
+  file.variants.resize(1);
+  return judge_guarantee(file, run_as_guest(cluster, file).variants);
 }
 
 TEST_CASE("The shipped scenarios pass on drawn clusters", "[guest][scenarios]") {
@@ -78,6 +92,9 @@ TEST_CASE("The shipped scenarios pass on drawn clusters", "[guest][scenarios]") 
         INFO("variant " << it.variant << ": " << it.failure.text << gap);
         CHECK_FALSE(it.has_failed());
         CHECK((gap.empty() || is_justified(gap, files[i], it.variant, cluster)));
+        if (files[i].guarantee && gap.empty())
+          CHECK((it.known_bug.empty() ? it.brokers.passed == live_brokers(cluster)
+                                      : it.brokers.passed.empty()));
         passed += gap.empty() ? 1 : 0;
       }
     }
@@ -99,11 +116,37 @@ TEST_CASE("No guarantee holds on a drawn cluster that lacks its fence", "[guest]
       cluster.settings.era = minibroker::era_4_4();
       cluster.settings.era.defect = minibroker::find_defect(fence.defect).value();
       INFO(fence.guarantee << " with " << fence.defect << " on " << to_string(cluster));
-      const auto standing = judge_guarantee(file, run_as_guest(cluster, file).variants).standing;
+      // All brokers have the defect, so only a campaign pays for a round on each.
+      std::vector<int> brokers;
+      if (std::getenv("CLUSTERS") == nullptr) brokers.push_back(*live_brokers(cluster).rbegin());
+      const auto standing =
+          judge_guarantee(file, run_as_guest(cluster, file, brokers).variants).standing;
       CHECK(standing != scenario::Standing::holds);
       broken += standing == scenario::Standing::broken ? 1 : 0;
     }
   CHECK(broken > 0);
+}
+
+TEST_CASE("One lax broker is found and named, in each role", "[guest][brokers]") {
+  using enum protocol::ApiKey;
+  const std::array roles{std::pair(produce, "17-zombie-produce"),
+                         std::pair(end_txn, "19-zombie-end"),
+                         std::pair(txn_offset_commit, "32-member")};
+  for (DrawnCluster cluster : drawn_clusters(6)) {
+    const auto& [api, name] = roles.at(cluster.settings.seed % roles.size());
+    std::set<int> sound = live_brokers(cluster);
+    const auto place = static_cast<int>(cluster.settings.seed / roles.size() % sound.size());
+    const int lax = sound.extract(std::next(sound.begin(), place)).value();
+    cluster.quirks.lax_brokers[lax] = api;
+    for (const char* it :
+         {"offsets.topic.num.partitions=6", "transaction.state.log.num.partitions=6"})
+      minibroker::configure(cluster.settings, it).value();
+    const scenario::GuaranteeVerdict verdict = guarantee_on(cluster, name);
+    INFO(name << " with broker " << lax << " on " << to_string(cluster) << ": " << verdict.reason);
+    CHECK(verdict.standing == scenario::Standing::broken);
+    CHECK(verdict.brokers.failed == std::set{lax});
+    CHECK(verdict.brokers.passed == sound);
+  }
 }
 
 DrawnCluster replicated_cluster(const std::string& release,
@@ -190,6 +233,67 @@ TEST_CASE("Only distance excuses a transaction that has timed out", "[guest][fit
   CHECK(contains(commit_after("{R.read: a-0, repeat: 8}"), "skipped: with a round trip of 300 ms"));
   CHECK(contains(commit_after("clock.advance: 9s"), "red: "));
   CHECK(contains(commit_after("{R.read: a-0, expect: {records: [k=v]}}"), "red: "));
+}
+
+TEST_CASE("A verdict says which brokers and roles it did not reach", "[guest][brokers]") {
+  DrawnCluster cluster = replicated_cluster("4.4");
+  cluster.settings.broker_count = 2;
+  CHECK(guarantee_on(cluster, "19-zombie-end").brokers.left_out ==
+        std::set<std::string>{
+            "broker 2 as transaction coordinator, because no transaction maps there"});
+  cluster.quirks.refuses_assignments = true;  // and the minibroker always begins at broker 1
+  const scenario::GuaranteeVerdict verdict = guarantee_on(cluster, "19-zombie-end");
+  CHECK(verdict.standing == scenario::Standing::not_checked);
+  CHECK(contains(verdict.reason, "never made broker 2 the leader of a-0"));
+}
+
+TEST_CASE("A quota or limit that stops a guarantee does not break it", "[guest][shared]") {
+  const auto reason = [](ClusterQuirks quirks, const char* name) {
+    const scenario::GuaranteeVerdict verdict = guarantee_on({{}, std::move(quirks)}, name);
+    CHECK(verdict.standing == scenario::Standing::not_checked);
+    return verdict.reason;
+  };
+  for (const char* name : {"01-commit", "05-waiting-reader", "10-retry"})
+    CHECK(contains(reason({.withheld_percent = 100, .throttle_time = milliseconds(9000)}, name),
+                   "quotas throttled"));
+  CHECK(contains(reason({.policy_partitions = 2}, "01-commit"), "Too many partitions"));
+  CHECK(contains(reason({.connections_max = 6}, "16-takeover"), "refused connections"));
+}
+
+TEST_CASE("While a zone is down, only a topic with too few replicas is skipped",
+          "[guest][shared]") {
+  DrawnCluster cluster = replicated_cluster("4.4");
+  cluster.settings.broker_count = 3;
+  cluster.down_broker = 3;
+  cluster.quirks.places_at_random = true;
+  using enum minibroker::security::Operation;
+  if (GENERATE(false, true))
+    cluster.acls = allow(minibroker::security::ResourceType::topic, tenant_prefix,
+                         {create, read, write, delete_});
+  const auto verdict = [&cluster](const std::string& keys) {
+    return verdict_on(cluster, "topics: {a: {partitions: 2" + keys + "}}",
+                      "P.produce: {to: a-0, value: v}, P.produce: {to: a-1, value: v}");
+  };
+  CHECK(verdict("") == "green");
+  CHECK(verdict(", replication_factor: 3") == "green");
+  CHECK_THAT(verdict(", replication_factor: 2"),
+             Catch::Matchers::Matches("skipped: .*min.insync.replicas.*"));
+}
+
+TEST_CASE("Topics get the user's settings, unless the file has its own", "[guest][shared]") {
+  DrawnCluster cluster = replicated_cluster("4.4", "log.cleanup.policy=compact");
+  cluster.quirks.policy_setting = "retention.ms";
+  CHECK(contains(verdict_on(cluster, "topics: {a: {}}"), "add --topic-config"));
+  cluster.topic_config["retention.ms"] = "60000";
+  CHECK(verdict_on(cluster, "topics: {a: {}}") == "green");
+  CHECK(verdict_on(cluster, "", "O.create_topics: a, P.produce: {to: a-0, value: v}") == "green");
+  cluster.topic_config["cleanup.policy"] = "compact";
+  CHECK(contains(verdict_on(cluster, "topics: {a: {}}"), "skipped: line 3 needs cleanup.policy"));
+  const GuestRun run =
+      run_as_guest(cluster, scenario::parsed("title: t\ntopics: {a: {cleanup.policy: "
+                                             "delete}}\nsteps: [P.produce: {to: a-0, value: v}]"));
+  CHECK(contains(run.text, "topic a needs cleanup.policy=delete, which overrides"));
+  CHECK(contains(run.text, "green"));
 }
 
 TEST_CASE("Missing ACLs are refused once, before anything is created", "[guest][fit]") {

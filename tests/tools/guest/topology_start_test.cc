@@ -24,13 +24,15 @@ fencing::Topology two_stage_topology(const scenario::ClusterOffer& offer) {
   };
   return {.name = "team.app",
           .stages = {{"first", "team.in", {}, forward}, {"second", "", {"first"}, emit}},
-          .settings = {"bootstrap.servers=broker-1:9092", "session.timeout.ms=30000",
-                       "transaction.timeout.ms=30000", "transactional.id.prefix=team.app"},
+          .settings = {"bootstrap.servers=" + offer.brokers.begin()->second.address,
+                       "session.timeout.ms=30000", "transaction.timeout.ms=30000",
+                       "transactional.id.prefix=team.app"},
           .replication_factor = offer.replication_factor};
 }
 
 TEST_CASE("A topology creates its topics and processes a record", "[guest][topology]") {
-  for (const DrawnCluster& drawn : drawn_clusters(8)) {
+  for (DrawnCluster drawn : drawn_clusters(8)) {
+    drawn.quirks.policy_setting.clear();  // a topology chooses the settings of its own topics
     INFO(to_string(drawn));
     LiveCluster it(start_cluster(drawn));
     const auto offer = it.run(scenario::survey_cluster(it.client, {tenant_prefix})).value();

@@ -5,7 +5,9 @@
 #include <algorithm>
 
 #include "client/routing/problem.h"
+#include "minibroker/config/config_keys.h"
 #include "protocol/base/text.h"
+#include "tools/scenario/guest/guest_plan.h"
 #include "tools/scenario/language/cluster_settings.h"
 #include "tools/scenario/language/default_timeouts.h"
 
@@ -72,6 +74,11 @@ void add_wishes(const Scenario& scenario, const Variant& variant, ClusterWishes&
   for (const auto& [name, value] : cluster_settings(scenario, variant, {}, {}).broker_config)
     if (std::ranges::count(wishes.settings, name) == 0) wishes.settings.push_back(name);
   wishes.creates_topics |= !scenario.topics.empty();
+  if (scenario.guarantee)
+    for (const BrokerDuty& it : duties_in(scenario, variant).duties) {
+      wishes.places_transactions |= it.role == BrokerRole::transaction_coordinator;
+      wishes.places_groups |= it.role == BrokerRole::group_coordinator;
+    }
   for (const Step* step : steps_to_fit(scenario, variant)) {
     const Verb verb = step->verb->id;
     const Arguments& arguments = step->arguments;
@@ -92,7 +99,8 @@ void add_wishes(const Scenario& scenario, const Variant& variant, ClusterWishes&
 std::optional<std::string> exceeded_limit(const Scenario& scenario, const Variant& variant,
                                           const ClusterOffer& offer) {
   for (const minibroker::TopicSettings& it : scenario.topics)
-    if (it.replication_factor > std::ssize(offer.brokers))
+    if (it.replication_factor > std::ssize(offer.brokers) &&
+        it.replication_factor > offer.replication_factor)
       return fmt::format(
           "the replication_factor of topic {} needs {} brokers, and the cluster has {}", it.name,
           it.replication_factor, offer.brokers.size());
@@ -103,6 +111,36 @@ std::optional<std::string> exceeded_limit(const Scenario& scenario, const Varian
                          step->place.line);
   }
   return std::nullopt;
+}
+
+TopicConfig inherited_config(const Scenario& scenario, const Variant& variant,
+                             const TopicConfig& given) {
+  const minibroker::ClusterSettings wanted = cluster_settings(scenario, variant, {}, {});
+  TopicConfig config;
+  for (const auto& [name, value] : given) {
+    const auto* key =
+        minibroker::find_config_key(minibroker::topic_config_keys(), name, wanted.era);
+    if (key == nullptr) continue;
+    const auto at = wanted.broker_config.find(std::string(key->broker_key));
+    if (at != wanted.broker_config.end()) config[name] = at->second;
+  }
+  return config;
+}
+
+std::optional<std::string> refused_by_compaction(const Step& step, const std::string& outcome,
+                                                 const ClusterOffer& offer) {
+  const std::vector<KeyValue> records = step.arguments.records("records");
+  const bool lacks_key =
+      records.empty() ? !step.arguments.text("key")
+                      : std::ranges::any_of(records, [](const KeyValue& it) { return !it.key; });
+  const bool is_refused =
+      (step.verb->id == Verb::delete_records && outcome == "POLICY_VIOLATION") ||
+      (step.verb->id == Verb::produce && lacks_key && outcome == "INVALID_RECORD");
+  if (!offer.compacts || !is_refused) return std::nullopt;
+  return fmt::format(
+      "line {} needs cleanup.policy=delete, but --topic-config or the cluster's policy demands "
+      "compaction",
+      step.place.line);
 }
 
 std::vector<client::NewTopic> fitted_topics(const Scenario& scenario, const ClusterOffer& offer) {
@@ -116,7 +154,8 @@ std::vector<client::NewTopic> fitted_topics(const Scenario& scenario, const Clus
       replicas = std::max(replicas, std::min(parse_number<int>(own->second).value_or(1),
                                              static_cast<int>(offer.brokers.size())));
     if (scenario.topics_with_replication_factor.contains(it.name)) replicas = it.replication_factor;
-    topics.push_back({it.name, it.partition_count, static_cast<std::int16_t>(replicas), it.config});
+    topics.push_back({it.name, it.partition_count, static_cast<std::int16_t>(replicas),
+                      merged_config(it.config, offer.topic_config, it.name)});
   }
   return topics;
 }

@@ -19,6 +19,14 @@ void add_wishes(const Scenario& scenario, const Variant& variant, ClusterWishes&
 std::optional<std::string> exceeded_limit(const Scenario& scenario, const Variant& variant,
                                           const ClusterOffer& offer);
 
+// The values that the variant's broker `settings` give to keys of `given`.
+TopicConfig inherited_config(const Scenario& scenario, const Variant& variant,
+                             const TopicConfig& given);
+
+// Names the conflict if the step got this outcome because the run could not turn compaction off.
+std::optional<std::string> refused_by_compaction(const Step& step, const std::string& outcome,
+                                                 const ClusterOffer& offer);
+
 // The file's topics, without a prefix.
 std::vector<client::NewTopic> fitted_topics(const Scenario& scenario, const ClusterOffer& offer);
 

@@ -97,13 +97,17 @@ std::optional<std::string> unmet_need(const Scenario& scenario, const Variant& v
         needs.emplace(protocol::to_string(*step.verb->api), 0);
   for (const auto& [name, level] : needs) {
     const bool is_api = protocol::find_api(name) != nullptr;
+    std::vector<int> lacking;
     for (const auto& [id, broker] : offer.brokers)
-      if (offered_level(broker, name, is_api ? -1 : 0) < level)
-        return "it needs " + name +
-               (level == 0 ? "" : fmt::format(" {}{}", is_api ? "v" : "", level)) +
-               (name == "transaction.version" && broker.hides_transaction_version
-                    ? ", whose API versions the brokers or a proxy do not offer"
-                    : "");
+      if (offered_level(broker, name, is_api ? -1 : 0) < level) lacking.push_back(id);
+    if (lacking.empty()) continue;
+    std::string text = "it needs " + name;
+    if (level > 0) text += fmt::format(" {}{}", is_api ? "v" : "", level);
+    if (lacking.size() < offer.brokers.size())
+      return text + ", which is missing on " + brokers_text({lacking.begin(), lacking.end()});
+    if (name == "transaction.version" && offer.brokers.begin()->second.hides_transaction_version)
+      text += ", whose API versions the brokers or a proxy do not offer";
+    return text;
   }
   return std::nullopt;
 }

@@ -12,6 +12,7 @@
 #include "protocol/base/text.h"
 #include "protocol/messages/init_producer_id.h"
 #include "protocol/messages/join_group.h"
+#include "tools/scenario/guest/coordinator_search.h"
 #include "tools/scenario/guest/guest_plan.h"
 
 namespace fencepost::scenario {
@@ -24,6 +25,7 @@ constexpr const char* transaction_limit_key = "transaction.max.timeout.ms";
 
 BrokerOffer offer_on(const client::Connection& connection) {
   BrokerOffer offer;
+  offer.address = connection.address();
   for (const protocol::Api& api : protocol::apis())
     if (const protocol::Versions it = connection.versions_of(api.key); !it.is_empty())
       offer.levels[std::string(api.name)] = it.last;
@@ -131,7 +133,8 @@ struct ClusterSurvey {
   const ClusterWishes& wishes;
   ClusterOffer offer = {};
   std::optional<Error> unreachable = {};
-  std::string refusal = {};  // of the preferred replication factor
+  std::string refusal = {};         // of the preferred replication factor
+  std::string cleanup_policy = {};  // of the last accepted topic; empty if the user may not see it
 
   void add_obstacle(std::string_view verb, const std::string& text) {
     const std::string acl = missing_acl(verb, text, wishes.prefix);
@@ -157,17 +160,22 @@ struct ClusterSurvey {
 
   // Whether a topic with that many replicas is accepted. It leaves the details in `topic`.
   asio::awaitable<bool> accepts_replicas(int count, client::NewTopic& topic) {
-    topic = {wishes.prefix + "survey", 1, static_cast<std::int16_t>(count)};
+    topic = {wishes.prefix + "survey", 1, static_cast<std::int16_t>(count), offer.topic_config};
     const Result<client::Failure> failure = co_await client::validate_topic(cluster, topic);
     if (!failure) {
       add_obstacle("create_topics", failure.error().text);
       co_return false;
     }
     if (*failure && (*failure)->cause == client::Cause::invalid) {
-      if (count == offer.replication_factor) refusal = (*failure)->detail;
+      if (count == offer.replication_factor)
+        refusal = (*failure)->detail +
+                  ((*failure)->code == ErrorCode::policy_violation ? topic_config_advice : "");
       co_return false;
     }
-    if (*failure) add_obstacle("create_topics", (*failure)->detail);
+    if (*failure)
+      add_obstacle("create_topics", (*failure)->detail);
+    else
+      cleanup_policy = topic.config["cleanup.policy"];
     co_return !failure->has_value();
   }
 
@@ -187,9 +195,13 @@ struct ClusterSurvey {
     const int best = std::min(brokers, std::max(3, needed));
     // If a policy refuses every count, it is about something else, which the real topics may have.
     offer.replication_factor = static_cast<std::int16_t>(best);
-    if (usual.replication_factor == best) co_return;
-    std::vector<int> counts;
-    for (int it = best; it <= std::min(brokers, best + 3); ++it) counts.push_back(it);
+    // Metadata leaves out the brokers that are down, but KRaft places replicas on them to keep one
+    // in each rack. Fewer replicas than the whole cluster would get may leave too few in sync.
+    const int full = brokers > 1 ? std::max(3, needed) : best;
+    if (usual.replication_factor == best && full == best) co_return;
+    std::vector<int> counts(1, full);
+    for (int it = best; it <= std::min(2 * brokers - 1, best + 3); ++it)
+      if (it != full) counts.push_back(it);
     for (int it = best - 1; it > 0; --it) counts.push_back(it);
     for (const int count : counts) {
       if (!offer.obstacles.empty()) co_return;
@@ -204,6 +216,29 @@ struct ClusterSurvey {
       offer.replication_factor = -1;
     else
       offer.plain_topic_refusal = refusal;
+  }
+
+  // A compacted topic refuses DeleteRecords and records without a key, and forgets old values.
+  asio::awaitable<void> avoid_compaction() {
+    const std::string key = "cleanup.policy";
+    if (cleanup_policy != "delete" && offer.obstacles.empty() &&
+        offer.topic_config.emplace(key, "delete").second) {
+      client::NewTopic topic;
+      const bool is_accepted = co_await accepts_replicas(offer.replication_factor, topic);
+      if (!is_accepted) offer.topic_config.erase(key);
+    }
+    offer.compacts = cleanup_policy.find("compact") != std::string::npos;
+  }
+
+  asio::awaitable<void> find_coordinating_brokers() {
+    const std::size_t count = offer.brokers.size();
+    if (count == 1 || !offer.obstacles.empty()) co_return;
+    if (wishes.places_transactions && offer.brokers.begin()->second.levels.contains("EndTxn"))
+      offer.transaction_coordinators = co_await coordinating_brokers(
+          cluster, BrokerRole::transaction_coordinator, wishes.prefix, count);
+    if (wishes.places_groups)
+      offer.group_coordinators = co_await coordinating_brokers(
+          cluster, BrokerRole::group_coordinator, wishes.prefix, count);
   }
 
   // A broker checks the ACL before it looks for the topic.
@@ -248,11 +283,14 @@ client::Task<ClusterOffer> survey_cluster(client::ClusterClient& cluster,
   static_cast<void>(co_await cluster.refresh_metadata(no_topics));
   survey.offer.round_trip = cluster.clock().now() - asked;
   if (wishes.creates_topics) {
+    survey.offer.topic_config = wishes.topic_config;
     co_await survey.choose_replicas();
+    co_await survey.avoid_compaction();
     co_await survey.ask_for_topic_settings();
   }
   co_await survey.find_limits(client::CoordinatorType::transaction);
   co_await survey.find_limits(client::CoordinatorType::group);
+  co_await survey.find_coordinating_brokers();
   co_return survey.offer;
 }
 

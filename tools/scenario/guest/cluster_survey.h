@@ -15,6 +15,9 @@
 
 namespace fencepost::scenario {
 
+inline constexpr const char* topic_config_advice =
+    "; if the policy demands a setting, add --topic-config KEY=VALUE";
+
 // What a command is going to use. The survey asks about nothing else.
 struct ClusterWishes {
   std::string prefix;  // of all names of this run
@@ -22,6 +25,9 @@ struct ClusterWishes {
   std::set<Duration> transaction_timeouts = {};
   std::set<Duration> session_timeouts = {};
   std::vector<std::string> settings = {};  // read from each broker if the user may
+  TopicConfig topic_config = {};
+  bool places_transactions = false;  // it has to know which brokers coordinate them
+  bool places_groups = false;
 };
 
 // It creates no topic and no group. If it may not read transaction.max.timeout.ms, it initializes

@@ -23,6 +23,9 @@ namespace {
 client::Task<void> abort_if_open(client::ClusterClient& cluster, std::string id) {
   Result<std::string> state = co_await await_markers(cluster, id);
   if (!state && state.error().kind != ErrorKind::unsupported_version) co_return state.error();
+  if (state.ok() && state->starts_with("Prepare"))
+    co_return Error{ErrorKind::stalled,
+                    "it stays in " + *state + ", because its markers cannot be written"};
   if (state.ok() && *state != "Ongoing") co_return Result<void>();
   client::TransactionalSession session(cluster, id);
   const client::Attempt<protocol::InitProducerIdResponse> attempt = [&session](bool fresh_lookup) {
@@ -110,6 +113,7 @@ struct RunRemoval {
   client::ClusterClient& cluster;
   RunNames names;
   std::set<std::string> leftovers = {};
+  std::vector<std::string> stuck_ids = {};
 
   void add_leftover(const std::string& what, const std::string& reason, std::string_view verb) {
     const std::string acl = missing_acl(verb, reason, names.prefix);
@@ -126,19 +130,28 @@ struct RunRemoval {
       add_leftover("list the groups " + names.prefix + "*", listing.error().text, "list_groups");
     }
     client::TransactionFilter open;
-    open.states.emplace_back("Ongoing");
+    for (const char* it : {"Ongoing", "PrepareCommit", "PrepareAbort", "PrepareEpochFence"})
+      open.states.emplace_back(it);
     const auto coordinators = co_await client::list_transactions(cluster, open);
-    // A transaction that cannot be listed, as before Kafka 3.0, ends by its timeout.
+    const std::string what = "list the transactions " + names.prefix + "*";
+    // Before Kafka 3.0, a transaction that the caller has not named ends by its timeout.
+    if (!coordinators && coordinators.error().kind != ErrorKind::unsupported_version)
+      add_leftover(what, coordinators.error().text, "list_transactions");
     if (!coordinators) co_return;
-    for (const client::CoordinatorTransactions& coordinator : *coordinators)
+    for (const client::CoordinatorTransactions& coordinator : *coordinators) {
+      if (coordinator.failure) add_leftover(what, coordinator.failure->text, "list_transactions");
       for (const auto& it : coordinator.transactions)
         if (it.transactional_id.starts_with(names.prefix))
           names.transactional_ids.insert(it.transactional_id);
+    }
   }
 
-  asio::awaitable<void> remove_transaction(const std::string& id) {
+  asio::awaitable<void> remove_transaction(const std::string& id, bool is_last_attempt) {
     const Result<void> aborted = co_await abort_if_open(cluster, id);
-    if (!aborted) add_leftover("abort the transaction " + id, aborted.error().text, "end_txn");
+    if (!aborted && !is_last_attempt)
+      stuck_ids.push_back(id);
+    else if (!aborted)
+      add_leftover("end the transaction " + id, aborted.error().text, "end_txn");
   }
 
   asio::awaitable<void> remove_group(const std::string& group) {
@@ -178,7 +191,9 @@ client::Task<std::vector<std::string>> remove_run(client::ClusterClient& cluster
   if (names.searches) co_await removal.search();
   std::vector<std::string> list(removal.names.transactional_ids.begin(),
                                 removal.names.transactional_ids.end());
-  client::IndexedJob job = [&](std::size_t i) { return removal.remove_transaction(list[i]); };
+  client::IndexedJob job = [&](std::size_t i) {
+    return removal.remove_transaction(list[i], false);
+  };
   co_await client::run_concurrently(list.size(), job);
   list.assign(removal.names.groups.begin(), removal.names.groups.end());
   job = [&](std::size_t i) { return removal.remove_group(list[i]); };
@@ -187,6 +202,9 @@ client::Task<std::vector<std::string>> remove_run(client::ClusterClient& cluster
   if (!deleted)
     removal.add_leftover("delete the topics " + names.prefix + "*", deleted.error().text,
                          "delete_topics");
+  // A coordinator needs no marker for a partition that has been deleted.
+  job = [&](std::size_t i) { return removal.remove_transaction(removal.stuck_ids[i], true); };
+  co_await client::run_concurrently(removal.stuck_ids.size(), job);
   co_return std::vector<std::string>(removal.leftovers.begin(), removal.leftovers.end());
 }
 

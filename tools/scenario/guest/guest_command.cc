@@ -24,6 +24,13 @@ std::string bootstrap_mistake(const std::string& servers) {
   return servers.empty() ? "the value is empty; write HOST:PORT[,HOST:PORT]" : "";
 }
 
+std::string topic_setting_mistake(const std::string& setting) {
+  const std::size_t sign = setting.find('=');
+  if (sign == 0 || sign == std::string::npos)
+    return "write KEY=VALUE, such as retention.ms=3600000";
+  return setting.size() > INT16_MAX ? "it takes at most 32767 bytes" : "";
+}
+
 }  // namespace
 
 void GuestOptions::add_to(CLI::App& app) {
@@ -34,6 +41,18 @@ void GuestOptions::add_to(CLI::App& app) {
   app.add_option("--prefix", prefix,
                  "With --bootstrap, begin every topic, group and transactional.id with this")
       ->check(prefix_mistake);
+  app.add_option("--topic-config", topic_settings,
+                 "With --bootstrap, give new topics this setting; repeat for more")
+      ->type_name("KEY=VALUE")
+      ->allow_extra_args(false)
+      ->check(topic_setting_mistake);
+}
+
+scenario::TopicConfig GuestOptions::topic_config() const {
+  scenario::TopicConfig config;
+  for (const std::string& it : topic_settings)
+    config[it.substr(0, it.find('='))] = it.substr(it.find('=') + 1);
+  return config;
 }
 
 Result<scenario::ClusterOffer> survey(ClusterCommand& command,

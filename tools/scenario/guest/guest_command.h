@@ -1,5 +1,5 @@
-// What the commands that create topics on an existing cluster share: --prefix, --clean, and the
-// calls before and after their work.
+// What the commands that create topics on an existing cluster share: --prefix, --clean,
+// --topic-config, and the calls before and after their work.
 #pragma once
 
 #include <string>
@@ -13,10 +13,13 @@ namespace fencepost::tools {
 struct GuestOptions {
   std::string prefix;
   bool cleans = false;
+  std::vector<std::string> topic_settings = {};  // KEY=VALUE
 
-  // Adds --prefix and --clean, and refuses an empty --bootstrap. Call ClusterOptions::add_to()
+  // Adds the three flags, and refuses an empty --bootstrap. Call ClusterOptions::add_to()
   // first.
   void add_to(CLI::App& app);
+  // Of two values for a key, the last counts.
+  [[nodiscard]] scenario::TopicConfig topic_config() const;
 };
 
 // Runs survey_cluster(). Errors: its own, and closed after Ctrl-C.

@@ -10,7 +10,6 @@
 #include "client/network/event.h"
 #include "protocol/frames.h"
 #include "tools/faults/fault_router.h"
-#include "tools/scenario/language/naming.h"
 
 namespace fencepost::scenario {
 
@@ -28,9 +27,11 @@ struct GuestFaults::Link {
 };
 
 struct GuestFaults::Hub : std::enable_shared_from_this<Hub> {
-  Hub(client::Clock& its_clock, const asio::any_io_executor& its_executor,
-      const std::string& prefix)
-      : clock(its_clock), executor(its_executor), naming(prefix), ended(its_executor) {}
+  Hub(client::Clock& its_clock, const asio::any_io_executor& its_executor, Naming its_naming)
+      : clock(its_clock),
+        executor(its_executor),
+        naming(std::move(its_naming)),
+        ended(its_executor) {}
 
   client::Clock& clock;
   asio::any_io_executor executor;
@@ -173,8 +174,8 @@ class GuestFaults::RoutedChannel : public client::Channel {
 };
 
 GuestFaults::GuestFaults(client::Transport& network, client::Clock& clock,
-                         const asio::any_io_executor& executor, const std::string& name_prefix)
-    : network_(network), hub_(std::make_shared<Hub>(clock, executor, name_prefix)) {}
+                         const asio::any_io_executor& executor, const Naming& naming)
+    : network_(network), hub_(std::make_shared<Hub>(clock, executor, naming)) {}
 
 GuestFaults::~GuestFaults() {
   hub_->ended.set();

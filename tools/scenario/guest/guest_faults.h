@@ -8,14 +8,15 @@
 #include "client/network/clock.h"
 #include "client/network/transport.h"
 #include "tools/faults/fault_target.h"
+#include "tools/scenario/language/naming.h"
 
 namespace fencepost::scenario {
 
 class GuestFaults : public client::Transport, public FaultTarget {
  public:
-  // Rules name topics and transactional ids without `name_prefix`.
+  // Rules name topics and transactional ids as the file does.
   GuestFaults(client::Transport& network, client::Clock& clock,
-              const asio::any_io_executor& executor, const std::string& name_prefix);
+              const asio::any_io_executor& executor, const Naming& naming);
   // Closes every connection. What is still held is never sent.
   ~GuestFaults() override;
 

@@ -12,6 +12,8 @@ namespace fencepost::scenario {
 
 namespace {
 
+constexpr const char* processor_ids = "fencepost*";
+
 struct AclResource {
   std::string_view name;
   std::string_view label;
@@ -88,7 +90,7 @@ ByAclResource names_in(const Scenario& scenario, const Variant& variant) {
     groups.insert(step.request.groups.begin(), step.request.groups.end());
     transactional_ids.insert(step.request.transactional_ids.begin(),
                              step.request.transactional_ids.end());
-    if (step.verb->id == Verb::start) transactional_ids.insert("fencepost*");
+    if (step.verb->id == Verb::start) transactional_ids.insert(processor_ids);
   }
   std::erase_if(topics, minibroker::is_internal_topic);
   return names;
@@ -103,14 +105,34 @@ std::string lasting_part(const std::string& prefix) {
 }  // namespace
 
 std::vector<std::string> real_name_lines(const Scenario& scenario, const Variant& variant,
-                                         const std::string& prefix) {
+                                         const Naming& naming) {
   const ByAclResource names = names_in(scenario, variant);
   std::vector<std::string> lines;
-  for (std::size_t i = 0; i < names.size(); ++i)
-    if (!names[i].empty())
-      lines.push_back(std::string(acl_resources[i].label) + ": " + prefix +
-                      fencepost::join(names[i], ", " + prefix));
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    std::vector<std::string> real;
+    for (const std::string& it : names[i]) real.push_back(naming.real(it));
+    if (!real.empty())
+      lines.push_back(std::string(acl_resources[i].label) + ": " + fencepost::join(real, ", "));
+  }
   return lines;
+}
+
+PlannedDuties duties_in(const Scenario& scenario, const Variant& variant) {
+  const auto [topics, groups, transactional_ids, cluster] = names_in(scenario, variant);
+  PlannedDuties plan{{}, topics.size() > scenario.topics.size() || !variant.workers.empty()};
+  for (const minibroker::TopicSettings& it : scenario.topics)
+    for (int i = 0; i < it.partition_count; ++i)
+      plan.duties.insert({BrokerRole::leader, to_string(TopicPartition{it.name, i})});
+  // Workers and Processors derive their ids, and one name cannot choose two coordinators.
+  for (const std::string& it : transactional_ids) {
+    if (!variant.workers.empty() || it == processor_ids || groups.contains(it))
+      plan.has_others = true;
+    else if (!it.empty())
+      plan.duties.insert({BrokerRole::transaction_coordinator, it});
+  }
+  for (const std::string& it : groups)
+    if (!it.empty()) plan.duties.insert({BrokerRole::group_coordinator, it});
+  return plan;
 }
 
 std::string needed_acls(const Scenario& scenario, const Variant& variant) {
@@ -126,6 +148,12 @@ std::string needed_acls(const Scenario& scenario, const Variant& variant) {
     if (!operations[i].empty() && (!names[i].empty() || acl_resources[i].label.empty()))
       parts.push_back(fencepost::join(operations[i], ", ") + " on " +
                       std::string(acl_resources[i].name));
+  const auto is_idempotent = [&variant](const Step& it) {
+    return it.verb->id == Verb::init_producer_id && it.runs_in(variant.name) &&
+           it.arguments.is_null("transactional_id");
+  };
+  if (std::ranges::any_of(scenario.steps, is_idempotent))
+    parts.emplace_back("before Kafka 2.8, IDEMPOTENT_WRITE on Cluster");
   return parts.empty() ? "none" : fencepost::join(parts, "; ");
 }
 

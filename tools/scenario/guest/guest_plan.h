@@ -6,13 +6,22 @@
 #include <string_view>
 #include <vector>
 
+#include "tools/scenario/language/naming.h"
 #include "tools/scenario/language/scenario.h"
+#include "tools/scenario/view/offer.h"
 
 namespace fencepost::scenario {
 
 // Lines such as "topics: PREFIXa, PREFIXb", for each kind of name that the variant has.
 std::vector<std::string> real_name_lines(const Scenario& scenario, const Variant& variant,
-                                         const std::string& prefix);
+                                         const Naming& naming);
+
+struct PlannedDuties {
+  Duties duties;  // without brokers
+  // It also has names whose broker cannot be chosen, such as a topic that a step creates.
+  bool has_others = false;
+};
+PlannedDuties duties_in(const Scenario& scenario, const Variant& variant);
 
 // "READ, WRITE on Topic; WRITE on TransactionalId"
 std::string needed_acls(const Scenario& scenario, const Variant& variant);

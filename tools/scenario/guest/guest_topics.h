@@ -16,9 +16,18 @@ struct TopicSetup {
   };
   Kind kind = Kind::ready;
   std::string reason = {};
+  bool was_refused = false;     // by CreateTopics, so it may work when the run has fewer topics
+  bool lacks_replicas = false;  // some are not in sync
+  Duties leaders = {};
 };
 
-// Returns when every broker knows the topics.
-TopicSetup set_up_topics(Stage& stage, const Scenario& scenario, const ClusterOffer& offer);
+struct TopicWishes {
+  Duties leaders = {};  // the cluster chooses the others, and all if it refuses replica assignments
+  Duration refusal_wait{};  // a limit on partitions may still count topics that were just deleted
+};
+
+// Returns when every broker knows the topics, and they have enough replicas in sync.
+TopicSetup set_up_topics(Stage& stage, const Scenario& scenario, const ClusterOffer& offer,
+                         const TopicWishes& wishes = {});
 
 }  // namespace fencepost::scenario

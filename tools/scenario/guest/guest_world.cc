@@ -33,11 +33,13 @@ client::Task<std::string> await_markers(client::ClusterClient& cluster,
 GuestWorld::GuestWorld(std::shared_ptr<World> host, const std::shared_ptr<GuestLedger>& ledger)
     : ledger_(ledger),
       transport_(host->network(), ledger),
+      lookup_transport_(host->network(), nullptr),
       host_(std::move(host)),
-      observer_(host_->network(), host_->clock(), host_->bootstrap(), {host_->connection()}) {}
+      observer_(lookup_transport_, host_->clock(), host_->bootstrap(), {host_->connection()}) {}
 
 GuestWorld::~GuestWorld() {
   faults_.reset();
+  lookup_transport_.set_cut_off(false);
   if (!removed_prefix_.empty()) {
     RunNames names = ledger_->names_under(removed_prefix_);
     names.lists_topics = false;
@@ -47,9 +49,19 @@ GuestWorld::~GuestWorld() {
   host_->advance(milliseconds(1));
 }
 
-FaultTarget& GuestWorld::enable_faults(const std::string& name_prefix) {
-  faults_ = std::make_unique<GuestFaults>(transport_, clock(), io().get_executor(), name_prefix);
+FaultTarget& GuestWorld::enable_faults(const Naming& naming) {
+  faults_ = std::make_unique<GuestFaults>(transport_, clock(), io().get_executor(), naming);
   return *faults_;
+}
+
+bool GuestWorld::was_refused_by(const std::string& address) const {
+  return transport_.hindrances().refusing_addresses.contains(address) ||
+         lookup_transport_.hindrances().refusing_addresses.contains(address);
+}
+
+void GuestWorld::cut_off() {
+  transport_.set_cut_off(true);
+  lookup_transport_.set_cut_off(true);
 }
 
 client::Transport& GuestWorld::network() {

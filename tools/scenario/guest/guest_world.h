@@ -17,6 +17,7 @@ namespace fencepost::scenario {
 
 class FaultTarget;
 class GuestFaults;
+class Naming;
 
 class GuestWorld : public World {
  public:
@@ -25,7 +26,14 @@ class GuestWorld : public World {
   ~GuestWorld() override;
 
   // Lets fault rules act on the requests of the actors that are created from now on.
-  FaultTarget& enable_faults(const std::string& name_prefix);
+  FaultTarget& enable_faults(const Naming& naming);
+  // For the run's own lookups, which no fault rule sees.
+  client::ClusterClient& lookup_client() { return observer_; }
+  [[nodiscard]] const Hindrances& hindrances() const { return transport_.hindrances(); }
+  // Whether a connection to this "host:port" has failed before its first response.
+  [[nodiscard]] bool was_refused_by(const std::string& address) const;
+  // Closes all connections, so that the steps fail at once. Only the clean-up connects again.
+  void cut_off();
   // Keeps a long run within a service's limit on partitions. The run's last clean-up reports
   // failures.
   void remove_at_end(std::string name_prefix) { removed_prefix_ = std::move(name_prefix); }
@@ -55,6 +63,7 @@ class GuestWorld : public World {
 
   std::shared_ptr<GuestLedger> ledger_;
   GuestTransport transport_;  // the host's coroutines may refer to it until they are destroyed
+  GuestTransport lookup_transport_;
   std::shared_ptr<World> host_;
   std::unique_ptr<GuestFaults> faults_;
   client::ClusterClient observer_;

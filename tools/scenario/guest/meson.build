@@ -3,6 +3,7 @@ scenario_sources += files(
   'cluster_fit.cc',
   'cluster_offer.cc',
   'cluster_survey.cc',
+  'coordinator_search.cc',
   'guest_cleanup.cc',
   'guest_faults.cc',
   'guest_ledger.cc',

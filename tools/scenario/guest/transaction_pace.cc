@@ -8,12 +8,14 @@
 
 namespace fencepost::scenario {
 
-void TransactionPace::note(const Step& step, Instant began, const Stage& stage,
+void TransactionPace::note(const Step& step, Instant began, Duration throttled, const Stage& stage,
                            const ClusterOffer& offer) {
   // A new actor connects to three brokers, and looks up a leader and a coordinator.
   constexpr int round_trips_per_step = 12;
-  const Duration explained =
-      step.verb->id == Verb::clock_advance ? Duration() : round_trips_per_step * offer.round_trip;
+  const Duration explained = step.verb->id == Verb::clock_advance
+                                 ? Duration()
+                                 : round_trips_per_step * offer.round_trip + throttled;
+  throttled_ += throttled;
   for (auto& [name, it] : producers_) {
     const auto actor = stage.actors().find(name);
     const bool is_open =
@@ -29,9 +31,11 @@ void TransactionPace::note(const Step& step, Instant began, const Stage& stage,
     it.waited += std::max(stage.now() - began - explained, Duration());
     if (!overrun_ && (was_overrun || is_overrun(it, stage.now())))
       overrun_ = fmt::format(
-          "with a round trip of {} ms, the steps up to line {} took longer than the "
+          "with a round trip of {} ms{}, the steps up to line {} took longer than the "
           "transaction_timeout of line {} ({} ms); raise it, or run closer to the cluster",
-          to_milliseconds(offer.round_trip), step.place.line, it.line, to_milliseconds(it.timeout));
+          to_milliseconds(offer.round_trip),
+          throttled_ > Duration() ? " and throttling by a quota" : "", step.place.line, it.line,
+          to_milliseconds(it.timeout));
     if (!is_open) it.opened.reset();
   }
   if (step.verb->id != Verb::init_producer_id) return;

@@ -1,5 +1,5 @@
-// Notices when the round trips to a distant cluster use up a transaction's timeout. The file
-// assumes that its steps take no time, so a later mismatch says nothing about the cluster.
+// Notices when the round trips to a distant cluster, or its quotas, use up a transaction's timeout.
+// The file assumes that its steps take no time, so a later mismatch says nothing about the cluster.
 #pragma once
 
 #include <map>
@@ -12,8 +12,9 @@ namespace fencepost::scenario {
 
 class TransactionPace {
  public:
-  // Takes a step that began at `began` and has just ended.
-  void note(const Step& step, Instant began, const Stage& stage, const ClusterOffer& offer);
+  // Takes a step that began at `began` and has just ended. Quotas delayed it by `throttled`.
+  void note(const Step& step, Instant began, Duration throttled, const Stage& stage,
+            const ClusterOffer& offer);
   // The first transaction that outlived its timeout although the file had not waited that long.
   [[nodiscard]] const std::optional<std::string>& overrun() const { return overrun_; }
 
@@ -26,6 +27,7 @@ class TransactionPace {
   };
 
   std::map<std::string, Producer> producers_;  // by actor
+  Duration throttled_{};
   std::optional<std::string> overrun_;
 };
 

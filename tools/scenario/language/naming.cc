@@ -21,7 +21,9 @@ std::string with_optional_anchors(const std::string& pattern) {
 }  // namespace
 
 std::string Naming::real(const std::string& name) const {
-  return minibroker::is_internal_topic(name) ? name : prefix_ + name;
+  if (minibroker::is_internal_topic(name)) return name;
+  const auto tag = tags_.find(name);
+  return tag == tags_.end() ? prefix_ + name : prefix_ + tag->second + name;
 }
 
 TopicPartition Naming::real(const TopicPartition& partition) const {
@@ -30,8 +32,11 @@ TopicPartition Naming::real(const TopicPartition& partition) const {
 
 std::string Naming::shown(std::string text) const {
   if (prefix_.empty()) return text;
-  for (std::size_t at = text.find(prefix_); at != std::string::npos; at = text.find(prefix_, at))
+  for (std::size_t at = text.find(prefix_); at != std::string::npos; at = text.find(prefix_, at)) {
     text.erase(at, prefix_.size());
+    for (const auto& [name, tag] : tags_)
+      if (std::string_view(text).substr(at).starts_with(tag + name)) text.erase(at, tag.size());
+  }
   return text;
 }
 
@@ -39,7 +44,9 @@ std::string Naming::real_pattern(const std::string& pattern) const {
   if (prefix_.empty()) return pattern;
   // An invalid one stays invalid. Within the parentheses, "a)|(.*" would match every name.
   if (!RE2(pattern, RE2::Quiet).ok()) return "*" + pattern;
-  return "\\Q" + prefix_ + "\\E(?:" + with_optional_anchors(pattern) + ")";
+  std::string tags;
+  for (const auto& [name, tag] : tags_) tags += "(?:" + tag + ")?";
+  return "\\Q" + prefix_ + "\\E" + tags + "(?:" + with_optional_anchors(pattern) + ")";
 }
 
 std::string Naming::shown_pattern(const std::string& pattern) const {

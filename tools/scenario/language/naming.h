@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include <map>
 #include "protocol/topic_partition.h"
 
 namespace fencepost::scenario {
@@ -11,6 +12,9 @@ namespace fencepost::scenario {
 class Naming {
  public:
   explicit Naming(std::string prefix) : prefix_(std::move(prefix)) {}
+  // Puts a tag of letters, digits and dashes between the prefix and this name. The hash of the
+  // whole name chooses its coordinator.
+  void add_tag(const std::string& name, std::string tag) { tags_[name] = std::move(tag); }
   [[nodiscard]] std::string real(const std::string& name) const;
   [[nodiscard]] TopicPartition real(const TopicPartition& partition) const;
   // The text with the names as the file has them.
@@ -21,6 +25,7 @@ class Naming {
 
  private:
   std::string prefix_;
+  std::map<std::string, std::string> tags_;
 };
 
 }  // namespace fencepost::scenario

@@ -66,6 +66,27 @@ Report::Report(ReportMode mode, bool has_colours, Write write, Write record)
       write_(std::move(write)),
       record_(std::move(record)) {}
 
+Report Report::draft() const {
+  const auto keep_in = [](std::shared_ptr<std::vector<std::string>>& kept) -> Write {
+    kept = std::make_shared<std::vector<std::string>>();
+    return [kept](std::string_view text) { kept->emplace_back(text); };
+  };
+  Report copy = *this;
+  copy.write_ = keep_in(copy.kept_text_);
+  if (record_) copy.record_ = keep_in(copy.kept_objects_);
+  return copy;
+}
+
+void Report::adopt(Report chosen, VariantResult result) {
+  for (const std::string& it : *chosen.kept_text_) write_(it);
+  if (record_)
+    for (const std::string& it : *chosen.kept_objects_) record_(it);
+  chosen.write_ = write_;
+  chosen.record_ = record_;
+  chosen.results_.back() = std::move(result);
+  *this = std::move(chosen);
+}
+
 void Report::line(Style style, const std::string& text) {
   digest_.add(text);
   digest_.add("\n");

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include <memory>
 #include "protocol/base/digest.h"
 #include "tools/scenario/language/answer.h"
 #include "tools/scenario/properties/property.h"
@@ -84,11 +85,17 @@ class Report {
   void skipped(const Scenario& scenario, const Variant& variant, const std::string& reason,
                bool is_offered = true);
   void note(const std::string& text);
+  void set_refusal(Refusal refusal) { result_.refusal = refusal; }
   void end(std::uint64_t cluster_digest, Duration virtual_time);
   // Once per scenario file.
   void end_scenario(const Scenario& scenario);
   // The last lines; true when everything held.
   bool summary();
+
+  // A copy that keeps its output to itself, for one of several runs of the next variant.
+  [[nodiscard]] Report draft() const;
+  // Writes the draft's output, and goes on from its state. `result` replaces that of its variant.
+  void adopt(Report chosen, VariantResult result);
 
   // Of each variant that has ended.
   const std::vector<VariantResult>& results() const { return results_; }
@@ -119,6 +126,7 @@ class Report {
   ReportMode mode_;
   bool has_colours_;
   Write write_, record_;
+  std::shared_ptr<std::vector<std::string>> kept_text_, kept_objects_;  // of a draft
   Digest digest_;
   bool is_wire_folded_ = false;
   bool is_incremental_ = false;

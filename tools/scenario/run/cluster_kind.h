@@ -54,6 +54,8 @@ class ClusterKind : protected RunRequest {
   virtual std::optional<std::string> excuse(const StepReport&, Instant, const Stage&) {
     return std::nullopt;
   }
+  // Called after the last step.
+  virtual Refusal finish() { return Refusal::none; }
 
  protected:
   // Nothing if it is unknown.

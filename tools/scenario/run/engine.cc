@@ -10,6 +10,7 @@
 #include "tools/scenario/language/saved_values.h"
 #include "tools/scenario/parse/parser_parts.h"
 #include "tools/scenario/run/cluster_kind.h"
+#include "tools/scenario/run/guarantee_rounds.h"
 #include "tools/scenario/run/run_workers.h"
 #include "tools/scenario/run/world_choice.h"
 #include "tools/scenario/stage/stepper.h"
@@ -49,6 +50,7 @@ class VariantRun {
       report_.note("the tables live in this process, and not in the cluster");
     play();
     for (const PropertyReport& it : properties_.reports(verdicts, ending_)) report_.property(it);
+    report_.set_refusal(cluster_.finish());
     report_.end(cluster_.digest(stage_), elapsed());
   }
 
@@ -82,6 +84,8 @@ class VariantRun {
     else if (setup.kind != TopicSetup::Kind::ready)
       report_.failure(setup.reason);
     if (setup.kind != TopicSetup::Kind::ready) return false;
+    if (options_.round != nullptr)
+      report_.note("this round has " + placement_text(options_.round->actual));
     world().settle();
     watch_ = cluster_.watch(stage_, report_, !properties_.empty() || has_workers());
     workers_.emplace(RunWorkers::Engine{scenario_, stepper_, *watch_,
@@ -351,6 +355,22 @@ class VariantRun {
   RunProperties::Ending ending_ = RunProperties::Ending::failed;
 };
 
+// False when the cluster could not be reached.
+bool run_variant(const RunRequest& request, PropertyVerdicts& verdicts, Report& report) {
+  const auto cluster = cluster_for(request);
+  Result<OpenedWorld> opened = cluster->open();
+  if (!opened) {
+    report.begin(request.scenario, request.variant, "no cluster", cluster->replay_command());
+    report.failure(opened.error().text);
+    report.end(0, {});
+    return false;
+  }
+  VariantRun run(request.scenario, request.variant, request.options, *cluster, std::move(*opened),
+                 report);
+  run.run(verdicts);
+  return run.is_reachable();
+}
+
 }  // namespace
 
 std::vector<Mistake> refusals(const Scenario& scenario) {
@@ -396,17 +416,12 @@ bool run_scenario(const Scenario& scenario, const RunOptions& options, Report& r
       report.skipped(scenario, variant, *reason, !cluster->missing_offer());
       continue;
     }
-    Result<OpenedWorld> opened = cluster->open();
-    if (!opened) {
-      report.begin(scenario, variant, "no cluster", cluster->replay_command());
-      report.failure(opened.error().text);
-      report.end(0, {});
-      is_reachable = false;
-      continue;
-    }
-    VariantRun run(scenario, variant, own, *cluster, std::move(*opened), report);
-    run.run(verdicts);
-    is_reachable = is_reachable && run.is_reachable();
+    const RunOnce run_once = [&](const RunOptions& its_options, Report& its_report) {
+      return run_variant({scenario, variant, its_options}, verdicts, its_report);
+    };
+    const bool has_rounds = scenario.guarantee && own.offer && !own.offer->brokers.empty();
+    is_reachable &= has_rounds ? run_in_rounds({scenario, variant, own}, run_once, report)
+                               : run_once(own, report);
   }
   report.end_scenario(scenario);
   return is_reachable;

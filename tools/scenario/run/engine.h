@@ -19,6 +19,7 @@ namespace fencepost::scenario {
 
 struct ClusterOffer;
 class GuestLedger;
+struct Round;
 class Stage;
 class World;
 class WorldSource;
@@ -55,6 +56,14 @@ struct RunOptions {
   // The network and clock through which `bootstrap` is reached. If null, TCP and the system's
   // clock.
   std::shared_ptr<World> host = {};
+  std::map<std::string, std::string> topic_config = {};  // for new topics at `bootstrap`
+  std::vector<int> brokers = {};  // on which guarantees are tested; empty: tested_brokers() chooses
+  Duration refusal_wait{};        // as in TopicWishes
+  // Other runs share the cluster's limit on connections, so this one ends when it meets that limit.
+  bool gives_way = false;
+  // If it returns true, the run closes its connections, which the clean-up may need.
+  std::function<bool()> is_interrupted = {};
+  Round* round = nullptr;  // set by run_in_rounds()
 };
 
 // What keeps variants from running at `bootstrap` without an `offer`; empty if all can.

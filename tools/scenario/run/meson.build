@@ -1,6 +1,8 @@
 scenario_sources += files(
   'cluster_kind.cc',
   'engine.cc',
+  'guarantee_rounds.cc',
+  'job_pool.cc',
   'run_workers.cc',
   'setting_notes.cc',
   'simulated_cluster.cc',

@@ -25,6 +25,7 @@ Result<OpenedWorld> open_world(const Scenario& scenario, const Variant& variant,
 Result<void> survey_for(const std::vector<Scenario>& scenarios, const Surveyor& survey,
                         RunOptions& options) {
   ClusterWishes wishes{options.run_name + "-", false};
+  wishes.topic_config = options.topic_config;
   std::vector<std::pair<const Scenario*, const Variant*>> candidates;
   for (const Scenario& file : scenarios)
     for (const Variant& it : file.variants) {
@@ -34,6 +35,12 @@ Result<void> survey_for(const std::vector<Scenario>& scenarios, const Surveyor& 
     }
   const Result<ClusterOffer> offer = candidates.empty() ? ClusterOffer() : survey(wishes);
   if (!offer) return offer.error();
+  std::set<int> live;
+  for (const auto& [id, broker] : offer->brokers) live.insert(id);
+  for (const int id : options.brokers)
+    if (!live.empty() && !live.contains(id))
+      return invalid_argument("--broker " + std::to_string(id) + " is not up; the cluster lists " +
+                              brokers_text(live));
   options.offer = std::make_shared<ClusterOffer>(*offer);
   std::erase_if(candidates, [&options](const auto& it) {
     return skip_reason(*it.first, *it.second, options).has_value();

@@ -73,7 +73,7 @@ Actor& Stage::actor(const std::string& name) {
 
 const UsedNames& Stage::used_names() {
   if (used_names_ != nullptr) return *used_names_;
-  used_names_ = std::make_shared<UsedNames>(UsedNames{naming_.real(std::string())});
+  used_names_ = std::make_shared<UsedNames>(UsedNames{naming_});
   for (const minibroker::TopicSettings& it : scenario_.topics) used_names_->topics.insert(it.name);
   for (const auto& [name, it] : actors_) it->transport.collect_names(used_names_);
   return *used_names_;

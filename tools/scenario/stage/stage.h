@@ -33,6 +33,8 @@ class Stage {
   World& world() { return *world_; }
   Instant now() const { return world_->clock().now(); }
   const Naming& naming() const { return naming_; }
+  // Call it before any name is used.
+  void set_naming(Naming naming) { naming_ = std::move(naming); }
   Tables& tables() { return tables_; }
   const Tables& tables() const { return tables_; }
   // It exists as soon as it is named.

@@ -14,12 +14,13 @@ void UsedNames::note_request(protocol::ApiKey key, int version, const SharedByte
   if (api == nullptr) return;
   const auto request = protocol::AnyMessage::decode(api->request, body, version);
   if (!request) return;
-  request->root().for_each_part([this](protocol::MessagePart part) {
+  const std::string prefix = naming.real(std::string());
+  request->root().for_each_part([&](protocol::MessagePart part) {
     const auto collect = [&](protocol::FieldRole role, std::set<std::string>& names) {
       for (const std::string& name : part.all<std::string>(role))
         if (name.size() > prefix.size() && name.starts_with(prefix) &&
             !minibroker::is_internal_topic(name))
-          names.insert(without_prefix(name));
+          names.insert(naming.shown(name));
     };
     collect(protocol::FieldRole::topic, topics);
     collect(protocol::FieldRole::group_id, groups);
@@ -44,10 +45,6 @@ void UsedNames::note_frames(const SharedBytes& request, const SharedBytes* respo
     note_request(key, version, request.slice(reader.offset(), reader.remaining()));
   else if (const auto body = protocol::skip_response_header(*response, key, version))
     note_response(key, version, *body);
-}
-
-std::string UsedNames::without_prefix(const std::string& name) const {
-  return name.starts_with(prefix) ? name.substr(prefix.size()) : name;
 }
 
 }  // namespace fencepost::scenario

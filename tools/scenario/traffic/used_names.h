@@ -9,11 +9,12 @@
 
 #include "protocol/api.h"
 #include "protocol/base/bytes.h"
+#include "tools/scenario/language/naming.h"
 
 namespace fencepost::scenario {
 
 struct UsedNames {
-  std::string prefix;  // of every name on the cluster; the sets leave it out
+  Naming naming;  // the sets have the names as the file has them
   std::set<std::string> topics = {};
   std::set<std::string> groups = {};
   std::set<std::string> transactional_ids = {};
@@ -25,8 +26,6 @@ struct UsedNames {
   void note_response(protocol::ApiKey key, int version, const SharedBytes& body);
   // The same two from whole frames. A null response stands for none yet.
   void note_frames(const SharedBytes& request, const SharedBytes* response);
-  // The name as the scenario file has it.
-  [[nodiscard]] std::string without_prefix(const std::string& name) const;
 };
 
 }  // namespace fencepost::scenario

@@ -140,7 +140,8 @@ asio::awaitable<void> create_topics(StepRun& run) {
       request, run.naming->real(arguments.text("name").value_or("")),
       static_cast<int>(arguments.integer("partitions").value_or(1)),
       static_cast<int>(
-          arguments.integer("replication_factor").value_or(run.limits().fewest_replicas())));
+          arguments.integer("replication_factor").value_or(run.limits().fewest_replicas())),
+      run.limits().topic_config);
   const Call<CreateTopicsResponse> call = [&run, request](CallOptions options) {
     return call_controller(run, request, options);
   };

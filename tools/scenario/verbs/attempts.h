@@ -13,6 +13,8 @@
 
 namespace fencepost::scenario {
 
+inline constexpr Duration step_retry_time = std::chrono::minutes(1);
+
 // Connects to that broker, after a Metadata request if the client does not know it yet.
 inline client::Task<std::shared_ptr<client::Connection>> named_broker(
     client::ClusterClient& cluster, std::int32_t id, client::CallOptions options) {
@@ -47,10 +49,9 @@ using Call = std::function<client::Task<Response>(client::CallOptions)>;
 template <class Response>
 asio::awaitable<std::optional<Response>> attempt(StepRun& run, const Call<Response>& call) {
   using client::first_error;
-  constexpr Duration time_max = std::chrono::minutes(1);
   constexpr Duration backoff_max = std::chrono::seconds(1);
   client::Clock& clock = run.world->clock();
-  const Instant deadline = clock.now() + time_max;
+  const Instant deadline = clock.now() + step_retry_time;
   client::CallOptions options = run.call_options();
   Duration backoff = milliseconds(100);
   while (true) {

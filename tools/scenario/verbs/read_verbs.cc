@@ -1,6 +1,7 @@
 // The verbs that read: offsets, single fetches, whole partitions, and a recovery.
 #include <array>
 
+#include "client/consumer/fetch_quota.h"
 #include "client/consumer/fetch_session.h"
 #include "client/consumer/reader.h"
 #include "fencing/recover_snapshots.h"
@@ -89,7 +90,8 @@ client::Task<protocol::FetchResponse> send_fetch(client::ClusterClient& cluster,
   request.max_wait_ms = static_cast<std::int32_t>(to_milliseconds(call.wait_max));
   request.min_bytes = call.bytes_min;
   request.max_bytes = call.bytes_max;
-  co_return co_await (*leader)->call(std::move(request), options);
+  const client::FetchAttempt send = [&] { return (*leader)->call(request, options); };
+  co_return co_await client::fetch_past_quota(cluster.clock(), step_retry_time, send);
 }
 
 // All data records, whatever became of their transaction.

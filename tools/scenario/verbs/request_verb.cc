@@ -1,5 +1,6 @@
 // Sends the request of a `request` step. The names in its fields say which broker gets it. The
 // actor remembers nothing of the response.
+#include "client/consumer/fetch_quota.h"
 #include "protocol/messages/produce.h"
 #include "tools/scenario/language/request/request_fields.h"
 #include "tools/scenario/language/request/response_fields.h"
@@ -54,8 +55,11 @@ class RequestSender {
         co_return ResponseFields();
       }
     }
-    const Result<SharedBytes> response =
-        co_await broker.value()->exchange(api_.key, setting_.version, *body, options);
+    auto exchange = waits_for_quota()
+                        ? client::exchange_past_quota(**broker, cluster_.clock(), step_retry_time,
+                                                      api_.key, setting_.version, *body, options)
+                        : broker.value()->exchange(api_.key, setting_.version, *body, options);
+    const Result<SharedBytes> response = co_await std::move(exchange);
     if (!response) co_return response.error();
     Result<ResponseFields> fields = decode(*response);
     if (!fields || !fields->has_unknown_topic_ids) co_return fields;
@@ -64,6 +68,20 @@ class RequestSender {
   }
 
  private:
+  // Only an existing cluster has quotas that the file has not set, and a step may be there to see
+  // one.
+  [[nodiscard]] bool waits_for_quota() const {
+    if (run_.offer == nullptr || run_.step->retry == false) return false;
+    const std::optional<Expectation>& expect = run_.step->expect;
+    if (!expect) return true;
+    const auto names_throttle = [](const Outcome& it) {
+      return it.values.find("throttleTimeMs") != nullptr;
+    };
+    for (const auto& [variant, it] : expect->by_variant)
+      if (names_throttle(it)) return false;
+    return !expect->otherwise || !names_throttle(*expect->otherwise);
+  }
+
   // Never from the cache: an earlier step may have deleted a topic and created it again.
   client::Task<void> look_up_topics() {
     const bool needs_leader = goes_to_leader(api_.key) && !run_.arguments().has("broker");

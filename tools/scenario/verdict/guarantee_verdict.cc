@@ -9,6 +9,7 @@
 #include "protocol/base/terminal_text.h"
 #include "protocol/base/text.h"
 #include "protocol/error_code.h"
+#include "tools/scenario/view/offer.h"
 
 namespace fencepost::scenario {
 
@@ -32,6 +33,7 @@ bool is_evidence(const std::string& outcome) {
                                cluster_authorization_failed,
                                transactional_id_authorization_failed,
                                policy_violation,
+                               unsupported_compression_type,
                                unsupported_version};
   return !protocol::is_retriable(*code) && std::ranges::count(denials, *code) == 0;
 }
@@ -40,7 +42,10 @@ GuaranteeVerdict judge_variant(const Scenario& scenario, const VariantResult& re
   using Kind = VariantResult::Failure::Kind;
   const VariantResult::Failure& failure = result.failure;
   const auto verdict = [&result](Standing standing, std::string reason, std::string cost = {}) {
-    return GuaranteeVerdict{standing, {}, std::move(reason), std::move(cost), result.replay};
+    if (standing == Standing::not_checked && result.refusal == Refusal::connection)
+      reason += ". A broker refused connections: it is down, or limits their number";
+    return GuaranteeVerdict{standing,      {}, std::move(reason), std::move(cost), result.replay,
+                            result.brokers};
   };
   if (!result.has_failed()) {
     if (!result.is_offered) return verdict(Standing::not_offered, result.skipped);
@@ -59,10 +64,13 @@ GuaranteeVerdict judge_variant(const Scenario& scenario, const VariantResult& re
   if (expected == nullptr || !is_evidence(failure.outcome))
     return verdict(Standing::not_checked, failure.text);
   const std::string seen = failure.text + (step.note.empty() ? "" : ". " + step.note);
-  if (failure.outcome == "NONE") return verdict(Standing::broken, seen, cost);
-  // The file's cost is that of a wrong effect, and a request that fails has none.
   const bool must_fail =
       !expected->errors.empty() && std::ranges::count(expected->errors, "NONE") == 0;
+  // The wait for a connection can stall a step or time a transaction out, but opens no fence.
+  if (result.refusal == Refusal::connection && !(must_fail && failure.outcome == "NONE"))
+    return verdict(Standing::not_checked, failure.text);
+  if (failure.outcome == "NONE") return verdict(Standing::broken, seen, cost);
+  // The file's cost is that of a wrong effect, and a request that fails has none.
   return verdict(Standing::broken, seen,
                  must_fail ? "The request is rejected, but with an error that makes a client react "
                              "differently than on Kafka."
@@ -79,13 +87,37 @@ GuaranteeVerdict judge_guarantee(const Scenario& scenario, std::span<const Varia
     if (own.standing == verdict.standing && !result.variant.empty())
       verdict.variants.push_back(result.variant);
   }
+  BrokerCoverage& all = verdict.brokers;
+  for (const VariantResult& result : results) {
+    if (!result.is_offered) continue;
+    const BrokerCoverage& own = result.brokers;
+    std::erase_if(all.passed, [&own](int id) { return !own.passed.contains(id); });
+    all.left_out.insert(own.left_out.begin(), own.left_out.end());
+    if (judge_variant(scenario, result).standing == verdict.standing)
+      all.failed.insert(own.failed.begin(), own.failed.end());
+  }
   return verdict;
 }
 
+std::string coverage_text(const BrokerCoverage& brokers) {
+  std::vector<std::string> parts;
+  if (!brokers.failed.empty())
+    parts.push_back("failed on " + brokers_text(brokers.failed));
+  else if (!brokers.placement.empty())
+    parts.push_back("failed with " + brokers.placement +
+                    (brokers.is_cut_short
+                         ? ", and the rounds that would name the broker could not run"
+                         : ", and the other rounds single out no broker"));
+  if (!brokers.passed.empty()) parts.push_back("passed on " + brokers_text(brokers.passed));
+  return fencepost::join(parts, "; ");
+}
+
 std::string guarantee_text(const Scenario& scenario, const GuaranteeVerdict& verdict) {
-  const std::string remark = verdict.standing == Standing::not_offered
-                                 ? verdict.reason
-                                 : fencepost::join(verdict.variants, ", ");
+  std::string remark = verdict.standing == Standing::not_offered
+                           ? verdict.reason
+                           : fencepost::join(verdict.variants, ", ");
+  if (verdict.standing == Standing::holds && !verdict.brokers.passed.empty())
+    remark += (remark.empty() ? "" : "; ") + brokers_text(verdict.brokers.passed);
   std::string text;
   const auto add = [&text](std::string_view head, std::string_view label, const std::string& rest) {
     if (!rest.empty())
@@ -94,10 +126,13 @@ std::string guarantee_text(const Scenario& scenario, const GuaranteeVerdict& ver
   add(verdict.standing == Standing::broken ? "BROKEN" : standing_name(verdict.standing),
       scenario.guarantee.value_or(Guarantee{}).source,
       scenario.title + (remark.empty() ? "" : " (" + remark + ")"));
-  if (verdict.standing <= Standing::holds) return text;
-  add("", "cost", verdict.cost);
-  add("", "seen", verdict.reason);
-  add("", "replay", verdict.replay);
+  if (verdict.standing > Standing::holds) {
+    add("", "cost", verdict.cost);
+    add("", "seen", verdict.reason);
+    add("", "brokers", coverage_text(verdict.brokers));
+    add("", "replay", verdict.replay);
+  }
+  for (const std::string& it : verdict.brokers.left_out) add("", "omits", it);
   return text;
 }
 
@@ -109,6 +144,9 @@ std::string guarantee_json(const Scenario& scenario, const GuaranteeVerdict& ver
                                       {"in_variants", verdict.variants},
                                       {"reason", verdict.reason},
                                       {"cost", verdict.cost},
+                                      {"passed_on", verdict.brokers.passed},
+                                      {"failed_on", verdict.brokers.failed},
+                                      {"omits", verdict.brokers.left_out},
                                       {"replay", verdict.replay}}) +
          "\n";
 }

@@ -20,9 +20,13 @@ struct GuaranteeVerdict {
   std::string reason = {};                 // this and the rest are of the first such variant
   std::string cost = {};
   std::string replay = {};
+  BrokerCoverage brokers = {};  // of all variants that are offered
 };
 
 GuaranteeVerdict judge_guarantee(const Scenario& scenario, std::span<const VariantResult> results);
+
+// "failed on broker 2; passed on brokers 1, 3". It is empty unless the cluster is an existing one.
+std::string coverage_text(const BrokerCoverage& brokers);
 
 // One line, and the evidence below it unless the guarantee holds or is not offered.
 std::string guarantee_text(const Scenario& scenario, const GuaranteeVerdict& verdict);

@@ -1,5 +1,6 @@
 # The result of each variant, and the verdict on a guarantee.
 scenario_sources += files(
+  'broker_rounds.cc',
   'guarantee_verdict.cc',
   'property_verdict.cc',
   'run_properties.cc',

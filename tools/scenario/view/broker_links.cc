@@ -4,6 +4,7 @@
 #include <asio/co_spawn.hpp>
 #include <asio/detached.hpp>
 
+#include "client/consumer/fetch_quota.h"
 #include "client/routing/explained.h"
 
 namespace fencepost::scenario {
@@ -21,6 +22,8 @@ struct BrokerLinks::Link {
   client::Interruption interruption;  // while it connects
   Error failure{ErrorKind::closed, "the broker closed the connection"};
   bool is_silent = false;  // its last attempt timed out
+  bool is_starved =
+      false;  // by a quota, which is then not awaited again until a Fetch gets through
 
   [[nodiscard]] bool is_open() const { return connection != nullptr && connection->is_open(); }
   [[nodiscard]] bool is_awaited() const { return interruption != nullptr && !is_silent; }
@@ -61,9 +64,14 @@ asio::awaitable<void> BrokerLinks::exchange(World* world, std::shared_ptr<Link> 
   const std::shared_ptr<client::Connection> connection = link->connection;
   const Instant deadline = world->clock().now() + observer_timeout(*world);
   const client::CallOptions options;
-  Result<SharedBytes> response =
-      co_await connection->exchange(key, call->version, std::move(body), options);
-  if (!response && world->clock().now() >= deadline) {
+  const Duration quota_wait = link->is_starved ? Duration() : world->connection().request_timeout;
+  Result<SharedBytes> response = co_await client::exchange_past_quota(
+      *connection, world->clock(), quota_wait, key, call->version, std::move(body), options);
+  if (response.ok() && key == protocol::ApiKey::fetch) link->is_starved = false;
+  if (!response && response.error().kind == ErrorKind::stalled) {
+    link->is_starved = true;
+    response = Error{ErrorKind::refused, response.error().text};  // it is no outage
+  } else if (!response && world->clock().now() >= deadline) {
     link->is_silent = true;
     link->failure = response.error();
   }

@@ -1,5 +1,5 @@
-// The observer's own connections. Unlike a ClusterClient, they never retry and never wait for a
-// leader, because the run's timeouts keep running while it looks.
+// The observer's own connections. Unlike a ClusterClient, they repeat only a throttled Fetch and
+// never wait for a leader, because the run's timeouts keep running while it looks.
 #pragma once
 
 #include <map>

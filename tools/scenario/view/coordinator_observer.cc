@@ -20,7 +20,7 @@ constexpr int stable_offsets_version = 7;
 minibroker::TransactionState described_transaction(
     const protocol::DescribeTransactionsResponse::TransactionState& it, const UsedNames& names) {
   minibroker::TransactionState state;
-  state.transactional_id = names.without_prefix(it.transactional_id);
+  state.transactional_id = names.naming.shown(it.transactional_id);
   state.state = it.transaction_state;
   state.producer_id = it.producer_id;
   state.producer_epoch = it.producer_epoch;
@@ -31,7 +31,7 @@ minibroker::TransactionState described_transaction(
   std::set<TopicPartition> partitions;
   for (const auto& topic : it.topics)
     for (const std::int32_t index : topic.partitions)
-      partitions.insert({names.without_prefix(topic.topic), index});
+      partitions.insert({names.naming.shown(topic.topic), index});
   for (const TopicPartition& partition : partitions)
     state.partitions.push_back(to_string(partition));
   return state;
@@ -45,13 +45,13 @@ class GroupInquiry {
       : links_(links), names_(names), coordinator_(std::move(coordinator)) {
     group.group_id = group_id;
     protocol::DescribeGroupsRequest description;
-    description.groups = {names.prefix + group_id};
+    description.groups = {names.naming.real(group_id)};
     description_ = links.send(coordinator_, description);
     protocol::OffsetFetchRequest offsets;
-    offsets.group_id = names.prefix + group_id;
+    offsets.group_id = names.naming.real(group_id);
     for (const TopicPartition& it : partitions) {
-      if (offsets.topics->empty() || offsets.topics->back().name != names.prefix + it.topic)
-        offsets.topics->emplace_back().name = names.prefix + it.topic;
+      if (offsets.topics->empty() || offsets.topics->back().name != names.naming.real(it.topic))
+        offsets.topics->emplace_back().name = names.naming.real(it.topic);
       offsets.topics->back().partition_indexes.push_back(it.partition);
     }
     offsets.require_stable = true;
@@ -87,7 +87,7 @@ class GroupInquiry {
   Result<void> ask() {
     if (links_.version_of(coordinator_, protocol::api_key_of<Request>) < 0) return {};
     Request request;
-    request.group_ids = {names_.prefix + group.group_id};
+    request.group_ids = {names_.naming.real(group.group_id)};
     return take_members(links_.send(coordinator_, request));
   }
 
@@ -121,7 +121,7 @@ class GroupInquiry {
       return error_from(protocol::ApiKey::offset_fetch, response->error_code);
     for (const auto& topic : response->topics)
       for (const auto& it : topic.partitions) {
-        const std::string name = names_.without_prefix(topic.name);
+        const std::string name = names_.naming.shown(topic.name);
         if (are_staged && it.error_code == unstable_offset_commit)
           group.offsets.push_back({name, it.partition_index, -1, true});
         else if (it.error_code != none)
@@ -162,7 +162,7 @@ CoordinatorObserver::Coordinators CoordinatorObserver::locate(BrokerLinks& links
   for (const std::string& key : keys) {
     if (known(type).contains(key)) continue;
     protocol::FindCoordinatorRequest request;
-    request.key = names_.prefix + key;
+    request.key = names_.naming.real(key);
     request.key_type = static_cast<std::int8_t>(type);
     lookups[key] = links.send(links.any_broker(), request, single_key_version);
   }
@@ -190,14 +190,14 @@ void CoordinatorObserver::add_transactions(BrokerLinks& links, ClusterView& view
   for (auto& [broker, inquiry] : inquiries) {
     protocol::DescribeTransactionsRequest request;
     for (const std::string& id : inquiry.ids)
-      request.transactional_ids.push_back(names_.prefix + id);
+      request.transactional_ids.push_back(names_.naming.real(id));
     inquiry.sent = links.send(broker, request);
   }
   for (auto& [broker, inquiry] : inquiries) {
     const auto response = links.await(inquiry.sent);
     if (response)
       for (const auto& it : response->transaction_states) {
-        const std::string id = names_.without_prefix(it.transactional_id);
+        const std::string id = names_.naming.shown(it.transactional_id);
         if (inquiry.ids.erase(id) == 0) continue;
         if (it.error_code == protocol::ErrorCode::none)
           view.transactions.push_back(described_transaction(it, names_));

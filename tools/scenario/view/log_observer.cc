@@ -98,7 +98,7 @@ LogObserver::Readings LogObserver::list_partitions(BrokerLinks& links, std::vect
   protocol::MetadataRequest request;
   request.allow_auto_topic_creation = false;
   for (const std::string& it : names_.topics)
-    request.topics->emplace_back().name = names_.prefix + it;
+    request.topics->emplace_back().name = names_.naming.real(it);
   const auto metadata = links.await(links.send(links.any_broker(), request));
   const auto hide = [&gaps](const std::string& topic, const Error& error) {
     gaps.push_back(gap_from(Gap::Part::log, "topic " + topic, error, {topic, -1}));
@@ -113,7 +113,7 @@ LogObserver::Readings LogObserver::list_partitions(BrokerLinks& links, std::vect
   for (const auto& it : metadata->brokers) brokers_[it.node_id] = {it.host, it.port};
   std::set<std::string> omitted = names_.topics;
   for (const auto& topic : metadata->topics) {
-    const std::string name = names_.without_prefix(topic.name.value_or(""));
+    const std::string name = names_.naming.shown(topic.name.value_or(""));
     if (omitted.erase(name) == 0) continue;
     if (topic.error_code != none) {
       const bool is_absent = topic.error_code == unknown_topic_or_partition ||
@@ -166,9 +166,9 @@ void LogObserver::fetch_together(BrokerLinks& links, Readings& readings) const {
   for (const auto& [name, it] : readings) {
     if (it.now.leader_id < 0) continue;
     Leader& leader = leaders[it.now.leader_id];
-    add_to_fetch(leader.batches, names_.prefix + name.topic, name.partition, it.offset);
+    add_to_fetch(leader.batches, names_.naming.real(name.topic), name.partition, it.offset);
     if (it.now.replicas.size() > 1)
-      add_to_listing(leader.ends, names_.prefix + name.topic, name.partition, of_log_end);
+      add_to_listing(leader.ends, names_.naming.real(name.topic), name.partition, of_log_end);
   }
   for (auto& [id, it] : leaders) {
     it.ends.replica_id = debugging_replica;
@@ -177,7 +177,7 @@ void LogObserver::fetch_together(BrokerLinks& links, Readings& readings) const {
   }
   Reading unasked;
   const auto reading_of = [&](const std::string& topic, int index) -> Reading& {
-    const auto at = readings.find({names_.without_prefix(topic), index});
+    const auto at = readings.find({names_.naming.shown(topic), index});
     return at == readings.end() ? unasked : at->second;
   };
   for (const auto& [id, leader] : leaders) {
@@ -201,7 +201,7 @@ void LogObserver::fetch_together(BrokerLinks& links, Readings& readings) const {
 LogObserver::Fetched LogObserver::fetch(BrokerLinks& links, const PartitionState& state,
                                         std::int64_t offset) const {
   protocol::FetchRequest request;
-  add_to_fetch(request, names_.prefix + state.topic, state.index, offset);
+  add_to_fetch(request, names_.naming.real(state.topic), state.index, offset);
   if (offset < state.high_watermark) {  // a broker on object storage may need time for it
     request.min_bytes = 1;
     request.max_wait_ms = 500;
@@ -220,7 +220,7 @@ Result<std::int64_t> LogObserver::list_offset(BrokerLinks& links, const Partitio
   protocol::ListOffsetsRequest request;
   request.replica_id = -1;
   request.isolation_level = 1;
-  add_to_listing(request, names_.prefix + state.topic, state.index, timestamp);
+  add_to_listing(request, names_.naming.real(state.topic), state.index, timestamp);
   const auto response = links.await(links.send(brokers_.at(state.leader_id), request));
   if (!response) return response.error();
   if (response->topics.empty() || response->topics[0].partitions.empty())
