@@ -52,6 +52,7 @@ TEST_CASE("Any broker that fails in any duty is found, and no other is blamed", 
           BrokerRounds plan(offer, tested_brokers(offer, {}), four_duties());
           play_rounds(plan, {fault}, placer, offer.brokers.size());
           CHECK(plan.coverage().failed == std::set{fault.broker});
+          CHECK(std::ssize(plan.coverage().passed) == count - 1);
         }
 }
 

@@ -53,7 +53,9 @@ std::vector<int> BrokerRounds::next_brokers() const {
   }
   // A cluster spreads the partitions of a topic, so it takes more rounds to tell their leaders
   // apart.
-  const std::size_t turns = may_draw && worst_ == Standing::broken && culprits().empty() ? 6 : 1;
+  const BrokerCoverage known = coverage();
+  const bool is_open = known.failed.empty() || known.failed.size() + known.passed.size() < count;
+  const std::size_t turns = may_draw && worst_ == Standing::broken && is_open ? 6 : 1;
   if (count == 1 || rounds_ >= turns * count) return {};
   return {brokers_[rounds_ % count]};
 }
@@ -85,8 +87,15 @@ bool BrokerRounds::accepts(const Duties& actual) {
   if (std::ranges::none_of(wanted, is_misplaced) && !cluster_picks_leaders_) return true;
   cluster_picks_leaders_ = true;
   if (has_given_up()) return true;
-  const bool is_useful = failures_.empty() ? !lacks_leader() || std::ranges::any_of(actual, is_new)
-                                           : !is_misplaced(*wanted.begin());
+  bool is_useful = failures_.empty() ? !lacks_leader() || std::ranges::any_of(actual, is_new)
+                                     : !is_misplaced(*wanted.begin());
+  // Once a broker is blamed, the further rounds are for the leaders that have yet to pass.
+  if (const std::set<int> blamed = culprits(); !blamed.empty() && rounds_ >= brokers_.size())
+    is_useful = std::ranges::any_of(actual,
+                                    [&](const BrokerDuty& it) {
+                                      return !passed_.contains(it) && !blamed.contains(it.broker);
+                                    }) ||
+                useless_draws_ >= 2 * brokers_.size();
   useless_draws_ = is_useful ? 0 : useless_draws_ + 1;
   return is_useful;
 }
