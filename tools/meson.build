@@ -129,7 +129,7 @@ tools_sources += files(
   'txn/change_commands.cc',
   'txn/commands.cc',
   'commands/worker.cc',
-  'worker/status_server.cc',
+  'cli/status_server.cc',
   'worker/status_text.cc',
   'txn/find_hanging.cc',
   'txn/kafka_arguments.cc',

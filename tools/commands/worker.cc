@@ -13,9 +13,10 @@
 #include "fencing/runtime/settings.h"
 #include "tools/cli/cluster_command.h"
 #include "tools/cli/exit_code.h"
+#include "tools/cli/status_server.h"
 #include "tools/process/this_process.h"
 #include "tools/scenario/language/values.h"
-#include "tools/worker/status_server.h"
+#include "tools/worker/status_text.h"
 
 namespace fencepost::tools {
 
@@ -162,9 +163,17 @@ Result<fencing::ProcessorOptions> worker_options(const WorkerCommandOptions& opt
 
 Result<void> run_with_status(fencing::Processor& processor, const WorkerCommandOptions& options) {
   if (options.http.empty()) return processor.run();
-  Result<client::Address> address = worker::parse_http_address(options.http);
+  Result<client::Address> address = parse_http_address(options.http);
   if (!address) return address.error();
-  worker::StatusServer server(processor, options.input);
+  StatusServer server([&](const std::string& path) -> StatusPage {
+    const fencing::ProcessorStatus status = processor.status();
+    if (path == "/health" || path == "/")
+      return {status.is_healthy() ? 200 : 503, worker::status_json(status), "application/json"};
+    if (path == "/metrics")
+      return {200, worker::status_metrics(options.input, status, processor.counters()),
+              metrics_content_type};
+    return {404, "use /health or /metrics\n"};
+  });
   address = server.start(*address);
   if (!address) return address.error();
   say("serving /health and /metrics on http://" + to_string(*address));

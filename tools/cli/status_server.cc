@@ -1,11 +1,10 @@
-#include "tools/worker/status_server.h"
+#include "tools/cli/status_server.h"
 
 #include "minibroker/server/control/access.h"
 #include "minibroker/server/control/bounded_http.h"
 #include "protocol/base/text.h"
-#include "tools/worker/status_text.h"
 
-namespace fencepost::tools::worker {
+namespace fencepost::tools {
 
 namespace {
 
@@ -23,9 +22,8 @@ Result<client::Address> parse_http_address(const std::string& text) {
   return client::Address{host, *port};
 }
 
-StatusServer::StatusServer(const fencing::Processor& processor, std::string input)
-    : processor_(processor),
-      input_(std::move(input)),
+StatusServer::StatusServer(Pages pages)
+    : pages_(std::move(pages)),
       server_(minibroker::server::bounded_http_server()) {}
 
 StatusServer::~StatusServer() {
@@ -44,20 +42,15 @@ Result<client::Address> StatusServer::start(client::Address address) {
           response.set_content(body, type);
           return httplib::Server::HandlerResponse::Handled;
         };
-        // A web page must not read the keys that errors name.
+        // A web page must not read the names and keys that a status has.
         const minibroker::server::AccessHeaders headers{request.get_header_value("Host"),
                                                         request.get_header_value("Origin")};
         if (minibroker::server::check_access(access, headers))
           return respond(403, "the Host or Origin header names another site\n", "text/plain");
         if (request.method != "GET" && request.method != "HEAD")
           return respond(405, "use GET\n", "text/plain");
-        const fencing::ProcessorStatus status = processor_.status();
-        if (request.path == "/health" || request.path == "/")
-          return respond(status.is_healthy() ? 200 : 503, status_json(status), "application/json");
-        if (request.path == "/metrics")
-          return respond(200, status_metrics(input_, status, processor_.counters()),
-                         "text/plain; version=0.0.4; charset=utf-8");
-        return respond(404, "use /health or /metrics\n", "text/plain");
+        const StatusPage page = pages_(request.path);
+        return respond(page.status, page.body, page.content_type);
       });
   const int asked = address.port;
   if (asked == 0)
@@ -74,4 +67,4 @@ Result<client::Address> StatusServer::start(client::Address address) {
   return address;
 }
 
-}  // namespace fencepost::tools::worker
+}  // namespace fencepost::tools

@@ -1,27 +1,37 @@
-// Serves a Processor's status over HTTP, from threads of its own, so that it responds while the
-// Processor is stuck: GET /health and GET /metrics.
+// The server behind --http. It has threads of its own, so it responds while the command waits for
+// the cluster.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <thread>
 
 #include "client/network/address.h"
-#include "fencing/processor.h"
 
 namespace httplib {
 class Server;
 }
 
-namespace fencepost::tools::worker {
+namespace fencepost::tools {
 
 // "PORT" on loopback, or "HOST:PORT". Port 0 is any free one. Error invalid_argument.
 Result<client::Address> parse_http_address(const std::string& text);
 
+inline constexpr const char* metrics_content_type = "text/plain; version=0.0.4; charset=utf-8";
+
+struct StatusPage {
+  int status = 200;
+  std::string body;
+  const char* content_type = "text/plain";
+};
+
 class StatusServer {
  public:
-  // The Processor must outlive the server. `input` is its topic.
-  StatusServer(const fencing::Processor& processor, std::string input);
+  // Gets the path of each GET request. Several threads may call it at once.
+  using Pages = std::function<StatusPage(const std::string&)>;
+
+  explicit StatusServer(Pages pages);
   ~StatusServer();
   StatusServer(const StatusServer&) = delete;
   StatusServer& operator=(const StatusServer&) = delete;
@@ -30,10 +40,9 @@ class StatusServer {
   Result<client::Address> start(client::Address address);
 
  private:
-  const fencing::Processor& processor_;
-  std::string input_;
+  Pages pages_;
   std::unique_ptr<httplib::Server> server_;
   std::thread thread_;
 };
 
-}  // namespace fencepost::tools::worker
+}  // namespace fencepost::tools
