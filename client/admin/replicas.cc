@@ -60,14 +60,26 @@ PartitionReplicas listed_replicas(const std::string& topic,
   return replicas;
 }
 
+// From Kafka 3.7 on, a partition with fewer replicas than the minimum needs only all that it has
+// (KAFKA-15583). No request tells the release, but that one also introduced Produce v10.
+asio::awaitable<bool> insists_on_min_in_sync(ClusterClient& cluster) {
+  const auto connection = co_await cluster.any_connection();
+  co_return connection.ok() && (*connection)->versions_of(protocol::ApiKey::produce).last < 10;
+}
+
 asio::awaitable<void> read_min_in_sync(ClusterClient& cluster, ReplicaSurvey* survey) {
+  const bool insists = co_await insists_on_min_in_sync(cluster);
   std::set<std::string> topics;
   for (const auto& entry : survey->partitions)
-    if (entry.second.state() == ReplicaState::unknown) topics.insert(entry.first.topic);
+    if (insists || entry.second.state() == ReplicaState::unknown) topics.insert(entry.first.topic);
   const std::vector<std::string> keys(1, "min.insync.replicas");
   ConfigsByName configs = co_await read_configs(cluster, ConfigResource::topic, topics, keys);
-  for (auto& entry : survey->partitions)
-    entry.second.min_in_sync = parse_number<std::int64_t>(configs[entry.first.topic][keys.front()]);
+  for (auto& entry : survey->partitions) {
+    PartitionReplicas& it = entry.second;
+    it.min_in_sync = parse_number<std::int64_t>(configs[entry.first.topic][keys.front()]);
+    it.has_too_few_replicas =
+        insists && std::ssize(it.in_sync) + std::ssize(it.missing()) < it.min_in_sync.value_or(0);
+  }
 }
 
 using LogEnds = std::map<TopicPartition, std::int64_t>;
@@ -120,9 +132,10 @@ asio::awaitable<void> watch_high_watermarks(ClusterClient& cluster, const LogEnd
 asio::awaitable<void> count_unreplicated(ClusterClient& cluster, ReplicaSurvey* survey) {
   std::map<std::int32_t, std::vector<const PartitionReplicas*>> by_leader;
   std::vector<std::int32_t> leaders;
-  for (const auto& entry : survey->partitions) {
-    const PartitionReplicas& it = entry.second;
+  for (auto& entry : survey->partitions) {
+    PartitionReplicas& it = entry.second;
     const bool is_alone = it.in_sync.size() == 1 && it.missing().empty();
+    if (is_alone) it.unreplicated = 0;
     if (!it.leader_id || is_alone || survey->silent_brokers.contains(*it.leader_id)) continue;
     if (!by_leader.contains(*it.leader_id)) leaders.push_back(*it.leader_id);
     by_leader[*it.leader_id].push_back(&it);
@@ -139,7 +152,7 @@ asio::awaitable<void> count_unreplicated(ClusterClient& cluster, ReplicaSurvey* 
 
 ReplicaState PartitionReplicas::state() const {
   if (!leader_id) return ReplicaState::no_leader;
-  // A partition with fewer replicas than the minimum needs only all that it has (KAFKA-15583).
+  if (has_too_few_replicas) return ReplicaState::under_min_isr;
   const bool has_shrunk = !down.empty() || !out_of_sync.empty();
   if (has_shrunk && std::ssize(in_sync) + std::ssize(silent) < min_in_sync.value_or(0))
     return ReplicaState::under_min_isr;
@@ -153,7 +166,7 @@ std::vector<std::int32_t> PartitionReplicas::missing() const {
   std::vector<std::int32_t> ids = down;
   ids.insert(ids.end(), out_of_sync.begin(), out_of_sync.end());
   ids.insert(ids.end(), silent.begin(), silent.end());
-  if (ids.empty() && blocks_writes())
+  if (ids.empty() && blocks_writes() && !has_too_few_replicas)
     for (const std::int32_t id : in_sync)
       if (id != leader_id) ids.push_back(id);
   std::ranges::sort(ids);

@@ -32,9 +32,11 @@ struct PartitionReplicas {
   std::vector<std::int32_t> silent = {};       // in the ISR, but it does not respond to this client
   std::vector<std::int32_t> out_of_sync = {};  // its broker is up
   std::vector<std::int32_t> down = {};         // its broker or its log directory is offline
-  std::optional<std::int64_t> min_in_sync = {};  // read only if a replica is missing
+  std::optional<std::int64_t> min_in_sync = {};  // read only if it can matter
   // The offsets above a high watermark that stands still; 0 if it moves. Empty if it is not known.
   std::optional<std::int64_t> unreplicated = {};
+  // The replication factor is below `min_in_sync`, on brokers that refuse writes for that.
+  bool has_too_few_replicas = false;
 
   [[nodiscard]] ReplicaState state() const;
   // Whether it is certain that a write with acks=all cannot succeed now.

@@ -101,6 +101,9 @@ std::string replica_advice(const PartitionReplicas& it) {
   if (!it.leader_id)
     return "restore " + brokers_text(it.down) +
            "; an unclean leader election can lose committed records";
+  if (it.has_too_few_replicas)
+    return "add replicas, or lower min.insync.replicas; before Kafka 3.7, it must not exceed the "
+           "replication factor";
   if (!it.down.empty())
     return "restore " + brokers_text(it.down) + ", or reassign the replicas to running brokers";
   return "wait for " + brokers_text(it.missing()) +
