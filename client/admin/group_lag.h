@@ -54,6 +54,8 @@ struct GroupLagOptions {
   std::optional<ShareGroupSettings> share = {};  // set for a share group
   // Requests that would wait for the replicas of a coordinator's log are left out or cut short.
   bool lacks_replicas = false;
+  // These topics are checked too, even if the group has left them without an offset.
+  std::set<std::string> earlier_topics = {};
 };
 
 struct GroupQuery {

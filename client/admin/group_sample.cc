@@ -59,13 +59,16 @@ TopicPartition SampledGroups::offsets_log_of(const std::string& group) const {
 
 Task<SampledGroups> sample_groups(ClusterClient& cluster, std::vector<GroupQuery> groups,
                                   SampleDepth depth) {
-  const bool is_deep = depth != SampleDepth::offsets;
+  const bool is_deep = depth >= SampleDepth::open_transactions;
   std::vector<OffsetsQuery> queries;
   queries.reserve(groups.size());
-  for (const GroupQuery& it : groups)
+  for (const GroupQuery& it : groups) {
     queries.push_back({it.group, it.options.assigned, it.options.subscribed,
                        it.options.reads_committed_topics, it.listed_by, is_deep,
                        it.options.share.has_value(), it.options.lacks_replicas});
+    queries.back().subscribed.insert(it.options.earlier_topics.begin(),
+                                     it.options.earlier_topics.end());
+  }
   SampledGroups sample;
   // In this order, an offset is above the high watermark only if it really is outside the log.
   auto committed = co_await fetch_offsets_of_groups(cluster, std::move(queries));
@@ -75,7 +78,8 @@ Task<SampledGroups> sample_groups(ClusterClient& cluster, std::vector<GroupQuery
   for (const Result<CommittedOffsets>& it : sample.committed)
     if (it.ok()) partitions.insert(it->partitions.begin(), it->partitions.end());
   Result<BoundsByPartition> bounds = co_await list_log_bounds(
-      cluster, std::move(partitions), is_deep ? WantedBounds::all : WantedBounds::ends);
+      cluster, std::move(partitions),
+      depth == SampleDepth::offsets ? WantedBounds::ends : WantedBounds::all);
   if (!bounds) co_return bounds.error();
   sample.logs.bounds = std::move(*bounds);
   if (is_deep) co_await search_open_transactions(cluster, &groups, depth, &sample);

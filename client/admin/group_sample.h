@@ -39,7 +39,7 @@ struct SampledGroups {
 };
 
 // Each depth includes the ones before it. The first has committed offsets and the logs' ends.
-enum class SampleDepth { offsets, open_transactions, coordinators };
+enum class SampleDepth { offsets, log_starts, open_transactions, coordinators };
 
 // Samples many groups, and asks about each partition once. Errors: those of a Metadata request.
 Task<SampledGroups> sample_groups(ClusterClient& cluster, std::vector<GroupQuery> groups,

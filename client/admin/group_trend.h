@@ -31,6 +31,7 @@ struct OffsetPoint {
   std::int64_t committed_offset = 0;
   std::int64_t high_watermark = 0;
   std::int64_t last_stable_offset = high_watermark;
+  std::int64_t log_start_offset = 0;  // 0 if it was not asked for
 };
 
 struct LagTrend {

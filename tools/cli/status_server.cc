@@ -23,8 +23,7 @@ Result<client::Address> parse_http_address(const std::string& text) {
 }
 
 StatusServer::StatusServer(Pages pages)
-    : pages_(std::move(pages)),
-      server_(minibroker::server::bounded_http_server()) {}
+    : pages_(std::move(pages)), server_(minibroker::server::bounded_http_server()) {}
 
 StatusServer::~StatusServer() {
   if (!thread_.joinable()) return;

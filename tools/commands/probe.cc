@@ -16,6 +16,7 @@
 #include "tools/cli/table.h"
 #include "tools/scenario/language/values.h"
 #include "tools/txn/blocker_report.h"
+#include "tools/txn/exporter/exporter.h"
 #include "tools/txn/findings.h"
 #include "tools/txn/group_report.h"
 #include "tools/txn/group_summary.h"
@@ -40,6 +41,7 @@ struct ProbeOptions {
   std::string abandoned_after;
   txn::NamePatterns groups;
   txn::NamePatterns topics;
+  txn::ExporterOptions exporter;
   bool is_all_groups = false;
   bool is_json = false;
   bool is_prometheus = false;
@@ -206,6 +208,7 @@ Result<txn::GroupCheckOptions> group_options_of(const ProbeOptions& options) {
     if (*topics) return invalid_argument("a topic filter needs --group or --all-groups");
     if (options.is_prometheus || !options.watch.empty())
       return invalid_argument("--prometheus and --watch need --group or --all-groups");
+    if (options.exporter.http) return invalid_argument("--http needs --group or --all-groups");
     if (options.transactional_id.empty() && options.partition.empty())
       return invalid_argument("give --all-groups, --group, --transactional-id or --partition");
   }
@@ -236,6 +239,10 @@ int run(const ProbeOptions& options) {
   if (!group_options) return report_probe_failure(options, group_options.error());
   Result<std::unique_ptr<ClusterCommand>> command = ClusterCommand::make(options.cluster);
   if (!command) return report_probe_failure(options, command.error());
+  if (options.exporter.http) {
+    const Result<void> served = txn::run_exporter(**command, options.exporter, *group_options);
+    return served.ok() ? exit_held : report_error("probe", served.error());
+  }
   Probe probe;
   probe.group_options = *group_options;
   Task<bool> task = probe_all((*command)->cluster(), &options, &probe);
@@ -265,6 +272,28 @@ void add_filter_options(CLI::App& probe, ProbeOptions& options) {
   probe.add_option("--abandoned-after", options.abandoned_after,
                    "Report a group without members or commits as abandoned, and not as stuck, once "
                    "a record has waited for this long, such as 1d");
+}
+
+void add_exporter_options(CLI::App& probe, txn::ExporterOptions& options) {
+  CLI::Option* http = probe.add_option_function<std::string>(
+      "--http", [&options](const std::string& address) { options.http = address; },
+      "Keep checking, and serve /metrics for Prometheus on [HOST:]PORT (default host: 127.0.0.1)");
+  for (const char* it : {"--json", "--prometheus", "--transactional-id", "--partition"})
+    http->excludes(it);
+  probe
+      .add_option("--state-file", options.state_file,
+                  "Remember the groups' progress across restarts in this file")
+      ->type_name("FILE")
+      ->needs(http);
+  probe
+      .add_option("--stalled-after", options.stalled_after,
+                  "Report records that have waited this long without progress")
+      ->capture_default_str()
+      ->needs(http);
+  probe
+      .add_flag("--per-partition", options.is_per_partition,
+                "Also export the lag gauges of every partition")
+      ->needs(http);
 }
 
 }  // namespace
@@ -305,6 +334,7 @@ void add_probe(CLI::App& app, int& exit_code) {
                    "MiB to read from all logs together; beyond that the counts are estimates")
       ->check(CLI::Range(0, 1 << 20))
       ->capture_default_str();
+  add_exporter_options(*probe, options->exporter);
   probe->callback([options, &exit_code] { exit_code = run(*options); });
 }
 

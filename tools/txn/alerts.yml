@@ -1,5 +1,6 @@
 # Prometheus alerts on the output of `fencepost probe --all-groups --watch 60s --prometheus`.
-# MONITORING.md shows the setup, and what to do about each cause.
+# TEXTFILE.md shows the setup, and what to do about each cause. The exporter needs
+# exporter-alerts.yml instead.
 #
 # A broker restart can spoil one or two runs, so each `for` has to span several.
 groups:
@@ -70,6 +71,18 @@ groups:
         labels: {severity: warning, cause: no_committed_offset}
         annotations:
           summary: '{{ $labels.group }} has a member, but has never committed on {{ $value }} partition(s) with records.'
+
+      # The topic may have been given up on purpose, or one of the group's listeners has died.
+      - alert: FencepostTopicUnsubscribed
+        expr: |
+          count without (partition, verdict) (
+            fencepost_group_lag_verdict{verdict="unsubscribed"}
+            and ignoring (verdict) fencepost_group_lag_readable_records > 0
+            unless ignoring (verdict) changes(fencepost_group_committed_offset[5m]) > 0)
+        for: 11m
+        labels: {severity: warning, cause: unsubscribed}
+        annotations:
+          summary: '{{ $labels.group }} no longer subscribes to {{ $labels.topic }}, which has unread records.'
 
       # This includes a producer that keeps writing, and so has no finding, but no longer commits.
       # A first offset is progress too, although changes() does not count it.

@@ -78,6 +78,10 @@ ProbeFindings findings_of(const GroupChecks& checks) {
   return findings;
 }
 
+FindingCause failure_cause(const Error& error) {
+  return is_retriable(error) ? FindingCause::cluster_unreachable : FindingCause::check_incomplete;
+}
+
 int groups_exit_code(const GroupChecks& checks) {
   const ProbeFindings findings = findings_of(checks);
   if (findings.empty()) return exit_held;

@@ -10,7 +10,7 @@
 
 namespace fencepost::tools::txn {
 
-// MONITORING.md explains each. Those up to `check_incomplete` are gaps in the check.
+// TEXTFILE.md explains each. Those up to `check_incomplete` are gaps in the check.
 enum class FindingCause {
   cluster_unreachable,
   broker_unavailable,
@@ -38,6 +38,9 @@ using ProbeFindings = std::set<ProbeFinding>;
 
 // Empty if no operator is needed.
 ProbeFindings findings_of(const GroupChecks& checks);
+
+// The cause of a run that has ended with this error.
+FindingCause failure_cause(const Error& error);
 
 // 0 without findings. 3 if all are gaps and a retry could close one, and otherwise 1.
 int groups_exit_code(const GroupChecks& checks);

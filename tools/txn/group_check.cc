@@ -14,8 +14,6 @@ namespace fencepost::tools::txn {
 
 namespace {
 
-using OffsetPoints = std::map<TopicPartition, std::vector<client::OffsetPoint>>;
-
 // A group that is being checked.
 struct CheckedGroup {
   client::GroupDescription description;
@@ -24,6 +22,7 @@ struct CheckedGroup {
   OffsetPoints points;
   bool had_members = false;  // in any description
   std::optional<std::set<std::string>> last_subscription;
+  std::set<std::string> named_topics;
   bool lacks_replicas = false;  // see GroupLagOptions
 
   [[nodiscard]] bool can_be_measured() const { return !failure; }
@@ -53,6 +52,7 @@ asio::awaitable<std::size_t> describe_all_again(client::ClusterClient& cluster,
     group.had_members = group.had_members || group.description.has_members();
     if (options->includes_topic)
       std::erase_if(group.description.topics, std::not_fn(options->includes_topic));
+    group.named_topics.insert(group.description.topics.begin(), group.description.topics.end());
     if (reading_of(group.description) == client::GroupReading::subscription)
       group.last_subscription = group.description.topics;
   }
@@ -61,12 +61,20 @@ asio::awaitable<std::size_t> describe_all_again(client::ClusterClient& cluster,
   co_return described.requests;
 }
 
-std::vector<client::GroupQuery> queries_for(const std::vector<CheckedGroup>& groups) {
+std::vector<client::GroupQuery> queries_for(const GroupCheckOptions& options,
+                                            const std::vector<CheckedGroup>& groups) {
   std::vector<client::GroupQuery> queries;
   for (const CheckedGroup& it : groups) {
     if (!it.can_be_measured()) continue;
     queries.push_back(query_of(it.description, it.last_subscription));
-    queries.back().options.lacks_replicas = it.lacks_replicas;
+    client::GroupLagOptions& wanted = queries.back().options;
+    wanted.lacks_replicas = it.lacks_replicas;
+    wanted.includes_topic = options.includes_topic;
+    if (!options.earlier_topics) continue;
+    wanted.earlier_topics = it.named_topics;
+    const auto earlier = options.earlier_topics->find(it.description.group);
+    if (earlier != options.earlier_topics->end())
+      wanted.earlier_topics.insert(earlier->second.begin(), earlier->second.end());
   }
   return queries;
 }
@@ -108,10 +116,15 @@ void note_missing_replicas(const client::ReplicaSurvey& survey, std::vector<Chec
   }
 }
 
+client::OffsetPoint offset_point(Instant time, std::int64_t offset, const client::LogBounds& log) {
+  return {time, offset, log.high_watermark, log.last_stable_offset, log.log_start_offset};
+}
+
 // A sample that fails is left out. The check at the end reports a failure that lasts.
 asio::awaitable<std::optional<client::GroupSample>> add_offset_points(
-    client::ClusterClient& cluster, client::SampleDepth depth, std::vector<CheckedGroup>* groups) {
-  std::vector<client::GroupQuery> queries = queries_for(*groups);
+    client::ClusterClient& cluster, const GroupCheckOptions* options, client::SampleDepth depth,
+    std::vector<CheckedGroup>* groups) {
+  std::vector<client::GroupQuery> queries = queries_for(*options, *groups);
   Result<client::SampledGroups> sample =
       co_await client::sample_groups(cluster, std::move(queries), depth);
   if (!sample) co_return std::nullopt;
@@ -123,9 +136,8 @@ asio::awaitable<std::optional<client::GroupSample>> add_offset_points(
     for (const auto& entry : committed->offsets) {
       const auto bounds = sample->logs.bounds.find(entry.first);
       if (bounds != sample->logs.bounds.end() && bounds->second.ok())
-        group.points[entry.first].push_back({cluster.clock().now(), entry.second,
-                                             bounds->second->high_watermark,
-                                             bounds->second->last_stable_offset});
+        group.points[entry.first].push_back(
+            offset_point(cluster.clock().now(), entry.second, *bounds->second));
     }
   }
   co_return std::move(sample->logs);
@@ -139,6 +151,8 @@ asio::awaitable<std::optional<client::GroupSample>> watch_groups(
     std::vector<CheckedGroup>* groups) {
   constexpr Duration time_per_request = milliseconds(125);
   const Duration sample_interval = options->watch / 20;
+  const client::SampleDepth depth =
+      options->earlier_topics ? client::SampleDepth::log_starts : client::SampleDepth::offsets;
   client::Clock& clock = cluster.clock();
   const Instant end = clock.now() + options->watch;
   Instant next_offsets = clock.now();
@@ -148,10 +162,10 @@ asio::awaitable<std::optional<client::GroupSample>> watch_groups(
     if (clock.now() >= next_offsets) {
       next_offsets = clock.now() + sample_interval;
       if (!halfway && clock.now() >= end - options->watch / 2)
-        halfway =
-            co_await add_offset_points(cluster, client::SampleDepth::open_transactions, groups);
+        halfway = co_await add_offset_points(cluster, options,
+                                             client::SampleDepth::open_transactions, groups);
       else
-        co_await add_offset_points(cluster, client::SampleDepth::offsets, groups);
+        co_await add_offset_points(cluster, options, depth, groups);
     }
     co_await clock.sleep_until(std::min(end, clock.now() + time_per_request));
     const Instant now = clock.now();
@@ -195,14 +209,28 @@ client::GroupActivity activity_of(const CheckedGroup& group, const client::Group
   return client::GroupActivity::none;
 }
 
-GroupWatch watch_of(CheckedGroup& group, const client::GroupLag& lag, Instant began, Instant now) {
-  GroupWatch watch{group.rebalances, {}, now - began};
-  for (const client::PartitionLag& it : lag.partitions) {
-    std::vector<client::OffsetPoint>& points = group.points[it.partition];
+void add_last_points(Instant now, GroupCheck& check) {
+  for (const client::PartitionLag& it : check.lag.partitions) {
+    std::vector<client::OffsetPoint>& points = check.points[it.partition];
     if (it.bounds && it.committed_offset)
-      points.push_back(
-          {now, *it.committed_offset, it.bounds->high_watermark, it.bounds->last_stable_offset});
-    watch.trends[it.partition] = client::judge_trend(points, it);
+      points.push_back(offset_point(now, *it.committed_offset, *it.bounds));
+  }
+}
+
+GroupWatch watch_of(const GroupCheck& check, const client::RebalanceCounter& rebalances,
+                    Duration duration, std::int64_t now_ms) {
+  GroupWatch watch{rebalances, {}, duration};
+  const bool is_settled = check.description.has_members() && rebalances.rebalances() == 0;
+  for (const client::PartitionLag& it : check.lag.partitions) {
+    watch.trends[it.partition] = client::judge_trend(check.points.at(it.partition), it);
+    // There is no offset to watch, but nobody reads a partition that a stable group leaves out.
+    if (!is_settled || it.committed_offset || it.verdict != client::LagVerdict::no_member ||
+        !it.oldest_unread)
+      continue;
+    const std::int64_t since_ms =
+        std::clamp(it.oldest_unread->timestamp_ms, now_ms - to_milliseconds(duration), now_ms);
+    const Duration waited = milliseconds(now_ms - since_ms);
+    if (2 * waited >= duration) watch.trends[it.partition] = {client::Trend::stuck, {}, waited};
   }
   return watch;
 }
@@ -211,6 +239,7 @@ GroupWatch watch_of(CheckedGroup& group, const client::GroupLag& lag, Instant be
 GroupCheck check_of(const CheckedGroup& group, Result<client::GroupLag>* lag) {
   GroupCheck check;
   check.description = group.description;
+  check.named_topics = group.named_topics;
   for (std::size_t i = 0; i < group.description.members.size(); ++i)
     for (const TopicPartition& it : group.description.members[i].partitions)
       check.owners.emplace(it, i);
@@ -300,10 +329,9 @@ client::Task<void> check_groups(client::ClusterClient& cluster, const GroupCheck
   }
 
   checks->budget.bytes_left = options->read_bytes_max;
-  std::vector<client::GroupQuery> queries = queries_for(groups);
-  for (client::GroupQuery& it : queries) it.options.includes_topic = options->includes_topic;
+  std::vector<client::GroupQuery> queries = queries_for(*options, groups);
   const std::size_t count = queries.size();
-  const Instant ended = cluster.clock().now();
+  checks->ended = cluster.clock().now();
   const client::GroupSample* earlier = halfway ? &*halfway : nullptr;
   auto lags =
       co_await client::measure_group_lags(cluster, std::move(queries), &checks->budget, earlier);
@@ -320,7 +348,10 @@ client::Task<void> check_groups(client::ClusterClient& cluster, const GroupCheck
     if (const std::optional<Duration> age = options->abandoned_after)
       mark_if_abandoned(reading_of(check.description), activity_of(groups[i], check.lag),
                         checks->now_ms - to_milliseconds(*age), check.lag);
-    if (options->watch > Duration()) check.watch = watch_of(groups[i], check.lag, began, ended);
+    check.points = std::move(groups[i].points);
+    add_last_points(checks->ended, check);
+    if (options->watch > Duration())
+      check.watch = watch_of(check, groups[i].rebalances, checks->ended - began, checks->now_ms);
   }
   drop_filtered_groups(*options, *checks);
   co_return Result<void>();

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,9 @@
 #include "tools/txn/name_filter.h"
 
 namespace fencepost::tools::txn {
+
+using OffsetPoints = std::map<TopicPartition, std::vector<client::OffsetPoint>>;
+using TopicsByGroup = std::map<std::string, std::set<std::string>>;
 
 struct GroupWatch {
   client::RebalanceCounter rebalances;
@@ -33,6 +37,8 @@ struct GroupCheck {
   std::vector<client::PartitionReplicas> replicas = {};
   // For each partition that waits for replicas, the partition that lacks them.
   std::map<TopicPartition, TopicPartition> missing_replicas = {};
+  OffsetPoints points = {};  // all samples of each committed offset, the oldest first
+  std::set<std::string> named_topics = {};  // that its members had at any time of the check
 
   // Null if the partition has no known owner, or several, as in a share group.
   [[nodiscard]] const client::MemberDescription* owner_of(const TopicPartition& partition) const;
@@ -46,6 +52,7 @@ struct GroupChecks {
   client::ReadBudget budget;
   std::int64_t now_ms = 0;  // the wall clock at the end
   client::ReplicaSurvey survey = {};
+  Instant ended = {};  // the time of the last `points`
 };
 
 struct GroupCheckOptions {
@@ -58,6 +65,9 @@ struct GroupCheckOptions {
   std::optional<Duration> abandoned_after = {};
   NameFilter includes_group = {};
   NameFilter includes_topic = {};
+  // The exporter sets this. A group is then also checked on these topics and its `named_topics`,
+  // and every sample has the log start.
+  std::optional<TopicsByGroup> earlier_topics = {};
 };
 
 // Errors: those of a call, if the cluster or a running coordinator of the one named group cannot be

@@ -48,9 +48,7 @@ std::string failed_probe_metrics(const std::string& group, const Error& error,
     failed.groups.emplace_back().description.group = group;
     failed.groups.back().lag.unlisted = error;
   }
-  const FindingCause cause =
-      is_retriable(error) ? FindingCause::cluster_unreachable : FindingCause::check_incomplete;
-  return metrics_with_findings(group, failed, {ProbeFinding{cause, group}});
+  return metrics_with_findings(group, failed, {ProbeFinding{failure_cause(error), group}});
 }
 
 }  // namespace fencepost::tools::txn

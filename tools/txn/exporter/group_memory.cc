@@ -1,0 +1,178 @@
+#include "tools/txn/exporter/group_memory.h"
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+#include <span>
+
+#include "client/admin/group_reading.h"
+
+namespace fencepost::tools::txn {
+
+namespace {
+
+// A group whose coordinator moves can be missing from a listing that has no error.
+constexpr std::int64_t absences_max = 3;
+constexpr std::int64_t recent_loss_ms = 900'000;
+// Kafka soon deletes an empty group without offsets, so no operator can end this warning.
+constexpr std::int64_t uncommitted_warning_ms = 3'600'000;
+
+using TopicLags = std::span<const client::PartitionLag>;
+
+void judge_knowledge(TopicLags lags, const CheckTime& time, TopicMemory& topic) {
+  bool have_all_kept_up = true;
+  bool is_paging = false;
+  for (const client::PartitionLag& it : lags) {
+    const PartitionMemory& partition = topic.partitions.at(it.partition.partition);
+    if (topic.watched_since_ms < 0 || (!it.bounds && !partition.has_kept_up))
+      topic.watched_since_ms = time.now_ms;
+    have_all_kept_up = have_all_kept_up && partition.has_kept_up;
+    is_paging = is_paging || partition.stall.severity == StallSeverity::critical;
+  }
+  topic.is_progress_known = topic.is_progress_known || have_all_kept_up || is_paging;
+}
+
+void observe_topic(const GroupCheck& check, TopicLags lags, const Uuid& id, const CheckTime& time,
+                   TopicMemory& topic) {
+  const std::string& name = lags.front().partition.topic;
+  if (!id.is_zero()) {
+    if (!topic.id.empty() && topic.id != to_string(id)) topic.partitions.clear();
+    topic.id = to_string(id);
+  }
+  topic.absences = 0;
+  const bool is_named = check.named_topics.contains(name);
+  if (is_named || topic.named_ms < 0) topic.named_ms = time.now_ms;
+  TopicStanding& standing = topic.standing;
+  for (const client::PartitionLag& it : lags) {
+    standing.has_offsets = standing.has_offsets || it.committed_offset;
+    standing.is_given_up =
+        !is_named && (standing.is_given_up || it.verdict == client::LagVerdict::unsubscribed);
+  }
+  const bool is_known = !topic.partitions.empty();
+  for (const client::PartitionLag& it : lags) {
+    const auto [entry, is_new] = topic.partitions.try_emplace(it.partition.partition);
+    PartitionMemory& partition = entry->second;
+    if (is_new) partition.owes_offset = is_known && !standing.is_given_up;
+    const std::int64_t furthest = partition.furthest;
+    // By then, a stall that is older than this memory has become a finding again.
+    if (topic.watched_since_ms >= 0 && it.bounds &&
+        partition.stall.seen_ms - topic.watched_since_ms >= 2 * time.stalled_after_ms)
+      partition.has_kept_up = true;
+    const RecordLoss loss = partition.observe(check, it, standing, time);
+    if (partition.furthest > furthest) {
+      topic.advanced_ms = time.now_ms;
+      if (it.verdict != client::LagVerdict::unsubscribed) standing.is_given_up = false;
+    }
+    topic.lost_records += loss.records;
+    topic.recent_loss.add(loss);
+    if (loss.records > 0) topic.lost_ms = time.now_ms;
+  }
+  judge_knowledge(lags, time, topic);
+}
+
+// Nothing can be checked for a group that has left without a commit, so its records keep waiting.
+void note_absence(const CheckTime& time, TopicMemory& topic) {
+  ++topic.absences;
+  for (auto& entry : topic.partitions)
+    if (!topic.standing.has_offsets && entry.second.waiting != Waiting::nothing)
+      entry.second.stall.extend(time, StallCause::unknown, StallCause::no_committed_offset);
+}
+
+void note_unknown_topic(const GroupCheck& check, const CheckTime& time, GroupMemory& group) {
+  group.has_shown_topics = group.has_shown_topics || !check.named_topics.empty() ||
+                           !check.lag.partitions.empty() || check.lag.has_excluded_topics;
+  const client::GroupDescription& it = check.description;
+  if (group.has_shown_topics) {
+    group.topics.erase(unknown_topic);
+  } else if (!check.lag.unlisted && reading_of(it) == client::GroupReading::former_members &&
+             (it.type != "classic" || it.protocol_type == "consumer")) {
+    TopicMemory& topic = group.topics[unknown_topic];
+    topic.named_ms = time.now_ms;
+    topic.partitions[-1].waiting = Waiting::unchecked_offsets;
+  }
+}
+
+void observe_group(const GroupCheck& check, const client::MetadataCache& metadata,
+                   const CheckTime& time, GroupMemory& group) {
+  std::set<std::string> present;
+  const std::vector<client::PartitionLag>& lags = check.lag.partitions;  // sorted by topic
+  for (auto first = lags.begin(), end = first; first != lags.end(); first = end) {
+    const std::string& name = first->partition.topic;
+    while (end != lags.end() && end->partition.topic == name) ++end;
+    observe_topic(check, {first, end}, metadata.topic_id(name), time, group.topics[name]);
+    present.insert(name);
+  }
+  note_unknown_topic(check, time, group);
+  if (check.lag.unlisted) return;
+  for (const client::PartitionProducers& it : check.lag.blocking.unchecked)
+    present.insert(it.partition.topic);
+  for (auto& entry : group.topics)
+    if (!present.contains(entry.first)) note_absence(time, entry.second);
+}
+
+void forget_old_topics(const CheckTime& time, GroupMemory& group) {
+  for (auto it = group.topics.begin(); it != group.topics.end();) {
+    TopicMemory& topic = it->second;
+    if (time.now_ms - topic.lost_ms > recent_loss_ms) topic.recent_loss = {};
+    const bool is_over =
+        topic.standing.has_offsets
+            ? topic.absences >= absences_max
+            : time.now_ms - topic.named_ms > time.stalled_after_ms + uncommitted_warning_ms;
+    it = is_over ? group.topics.erase(it) : std::next(it);
+  }
+}
+
+TopicsByGroup topics_without_offsets(const GroupMemories& groups) {
+  TopicsByGroup topics;
+  for (const auto& group : groups)
+    for (const auto& topic : group.second.topics)
+      if (!topic.second.standing.has_offsets && topic.first != unknown_topic)
+        topics[group.first].insert(topic.first);
+  return topics;
+}
+
+}  // namespace
+
+void forget_unwanted(const GroupCheckOptions& options, GroupMemories& groups) {
+  std::erase_if(groups, [&](const auto& it) {
+    return options.group.empty() ? options.includes_group && !options.includes_group(it.first)
+                                 : it.first != options.group;
+  });
+  if (!options.includes_topic) return;
+  for (auto& group : groups)
+    std::erase_if(group.second.topics,
+                  [&](const auto& it) { return !options.includes_topic(it.first); });
+}
+
+void remember_check(const GroupChecks& checks, const client::MetadataCache& metadata,
+                    Duration stalled_after, GroupMemories& groups) {
+  const CheckTime time{checks.now_ms, checks.ended, to_milliseconds(stalled_after)};
+  std::set<std::string> listed;
+  for (const GroupCheck& check : checks.groups) {
+    listed.insert(check.description.group);
+    observe_group(check, metadata, time, groups[check.description.group]);
+  }
+  for (auto it = groups.begin(); it != groups.end();) {
+    const bool is_missing = !listed.contains(it->first);
+    if (is_missing && checks.gaps.empty())
+      for (auto& topic : it->second.topics) note_absence(time, topic.second);
+    forget_old_topics(time, it->second);
+    it = is_missing && it->second.topics.empty() ? groups.erase(it) : std::next(it);
+  }
+}
+
+client::Task<void> check_and_remember(client::ClusterClient& cluster, GroupCheckOptions* options,
+                                      Duration stalled_after, GroupMemories* groups,
+                                      GroupChecks* checks) {
+  options->earlier_topics = topics_without_offsets(*groups);
+  const Result<void> result = co_await check_groups(cluster, options, checks);
+  if (result.ok()) {
+    remember_check(*checks, cluster.metadata(), stalled_after, *groups);
+  } else {
+    *checks = GroupChecks();
+    checks->now_ms = to_timestamp(cluster.clock().wall_time());
+  }
+  co_return result;
+}
+
+}  // namespace fencepost::tools::txn

@@ -1,0 +1,64 @@
+// What the exporter remembers from check to check. Whatever a check could not see
+// stays as it was, and is forgotten only when complete checks show that it is gone.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "tools/txn/exporter/partition_memory.h"
+
+namespace fencepost::tools::txn {
+
+// The topic of a group whose members came and went unseen, without a commit.
+inline constexpr const char* unknown_topic = "";
+
+struct TopicMemory {
+  std::string id;  // empty if the brokers have no topic ids
+  TopicStanding standing;
+  std::map<std::int32_t, PartitionMemory> partitions;
+  std::int64_t named_ms = -1;  // when the group was last seen to want the topic
+  std::int64_t advanced_ms = -1;
+  std::int64_t absences = 0;  // complete checks in a row that lacked it
+  // A stall may be older than this memory, until there is evidence or enough time has passed.
+  std::int64_t watched_since_ms = -1;
+  bool is_progress_known = false;
+  std::int64_t lost_records = 0;
+  RecordLoss recent_loss;
+  std::int64_t lost_ms = -1;  // when `recent_loss` last grew
+
+  // For the state file.
+  template <class Visitor>
+  void fields(Visitor& visit) {
+    visit(id, standing.has_offsets, standing.is_given_up, named_ms, advanced_ms, absences,
+          watched_since_ms, is_progress_known, lost_records, recent_loss.records,
+          recent_loss.is_sure, lost_ms, partitions);
+  }
+};
+
+struct GroupMemory {
+  std::map<std::string, TopicMemory> topics;
+  bool has_shown_topics = false;
+
+  template <class Visitor>
+  void fields(Visitor& visit) {
+    visit(has_shown_topics, topics);
+  }
+};
+
+using GroupMemories = std::map<std::string, GroupMemory>;
+
+// Forgets the groups and topics that the options leave out.
+void forget_unwanted(const GroupCheckOptions& options, GroupMemories& groups);
+
+// Takes a check that has not failed. `metadata` has the topic ids.
+void remember_check(const GroupChecks& checks, const client::MetadataCache& metadata,
+                    Duration stalled_after, GroupMemories& groups);
+
+// Runs one check and remembers it. Errors: those of check_groups(); `checks` then has only its
+// time.
+client::Task<void> check_and_remember(client::ClusterClient& cluster, GroupCheckOptions* options,
+                                      Duration stalled_after, GroupMemories* groups,
+                                      GroupChecks* checks);
+
+}  // namespace fencepost::tools::txn
