@@ -207,6 +207,28 @@ def each_partition_has_its_owner_and_its_age(broker):
     assert broker.probe("owned", None, "--max-read-mib=0")["verdict"] == "behind"
 
 
+def a_partition_that_a_stable_group_leaves_out_is_stuck(broker):
+    broker.create("grown")
+    member = broker.join("grown", "grown", is_assigned=False)
+    assert broker.probe("grown", None, "--watch=1s")["verdict"] == "caught_up"
+    broker.produce("grown")
+    report = broker.probe("grown", None, "--watch=1s", code=1)
+    assert (report["verdict"], report["trend"]) == ("no_member", "stuck"), report
+    broker.leave("grown", member)
+
+
+def too_few_replicas_stop_a_group_only_before_kafka_3_7(broker):
+    for version, is_stopped in [("3.6", True), ("3.7", False)]:
+        with ClusterProcess(broker.fencepost, f"--as-version={version}") as cluster:
+            other = Broker(broker.fencepost, cluster.address)
+            other.create("few", {"min.insync.replicas": 2})
+            # The group can still read this topic, although producers with acks=all fail.
+            assert ("under min ISR" in other.probe("few", 0).get("replicas", "")) == is_stopped
+            other.configure("__consumer_offsets", "min.insync.replicas", 2)
+            verdict = other.probe("few", code=int(is_stopped))["verdict"]
+            assert verdict == ("waiting_for_replicas" if is_stopped else "caught_up"), verdict
+
+
 def a_subscription_to_a_missing_topic_is_named(broker):
     member = broker.join("misspelt", "odrers")
     report = broker.probe("misspelt")
@@ -441,6 +463,8 @@ CASES = [
     every_run_says_whether_an_operator_is_needed,
     a_two_phase_sink_is_not_offered_for_an_abort,
     each_partition_has_its_owner_and_its_age,
+    a_partition_that_a_stable_group_leaves_out_is_stuck,
+    too_few_replicas_stop_a_group_only_before_kafka_3_7,
     a_subscription_to_a_missing_topic_is_named,
     all_groups_are_listed_worst_first,
     watching_tells_slow_from_stuck_and_rebalancing,

@@ -47,7 +47,9 @@ class History(Shell):
         self.producers = {}
         self.writes = {}  # of each producer's current transaction: (topic, offset)
         self.is_committed = {}  # by (topic, offset), as the producer or its coordinator decided
-        self.advance(0)
+        # No producer works while `probe` runs. With the brokers' clock an hour ahead, none can seem to
+        # be on schedule either, so the log alone says whether a transaction has to be blamed.
+        self.advance(HOUR_MS)
         for topic, settings in TOPICS.items():
             self.client.create(topic, settings)
         self.client.commit_offset("pending", "kept", 0)
@@ -121,7 +123,7 @@ class History(Shell):
                 if (start := it["transaction_start_offset"]) is not None
                 and (it["producer_id"], f"{topic}-0") not in held}
 
-    def check_lag(self, topic, report, is_any_on_schedule):
+    def check_lag(self, topic, report):
         state, log, committed = self.state(topic), self.log(topic), report["committedOffset"]
         position = max(committed, state["log_start_offset"])
         stop = max(position, state["last_stable_offset"])
@@ -132,9 +134,7 @@ class History(Shell):
         assert {it: report[it] for it in counts} == counts, (report, counts)
         is_blocked = (counts["readableRecords"] == 0 < counts["behindOpenTransaction"]
                       and committed <= max(state["last_stable_offset"], state["log_start_offset"]))
-        is_on_schedule = report["value"].endswith("on schedule") or (
-            is_blocked and is_any_on_schedule and report["verdict"] == "offset_out_of_range")
-        assert ("blocked by" in report or is_on_schedule) == is_blocked, report
+        assert ("blocked by" in report) == is_blocked, report
         hangs = is_blocked and any(it == topic and start <= stop for it, start in self.hanging())
         if report["verdict"] != "unchecked_transaction" and "unknown: " not in report.get("ends", ""):
             assert (report["verdict"] == "hanging_transaction") == hangs, report
@@ -166,13 +166,11 @@ class History(Shell):
         for topic in TOPICS:
             own = [it for it in rows if it["subject"] == f"{topic}-0"]
             ends = " ".join(it["value"] for it in own if it["fact"] == "ends by itself")
-            self.check_lag(topic, {it["fact"]: it["value"] for it in own} | own[-1] | {"ends": ends},
-                           any(it["subject"].startswith("transactional.id") for it in rows))
+            self.check_lag(topic, {it["fact"]: it["value"] for it in own} | own[-1] | {"ends": ends})
         pending = self.rows("probe --group pending", code=None)
         is_unstable = any(it[0] == "open" for it in self.log(OFFSETS).values())
         is_blamed = any(it["value"].startswith("unstable offsets") for it in pending)
-        is_excused = any(it["subject"].startswith("transactional.id") for it in pending)
-        assert is_blamed == is_unstable or (is_unstable and is_excused), pending
+        assert is_blamed == is_unstable, pending
         self.follow_advice(rows + pending)
 
     def follow_advice(self, rows):

@@ -54,7 +54,7 @@ if get_option('b_sanitize') == 'none'
     suite: 'interop', timeout: 240)
   test('refusals', find_program('refusals.py'), args: [fencepost],
     suite: 'interop', env: interop_environment, timeout: 240, priority: 1)
-  foreach name : ['lag_histories', 'serve_settings']
+  foreach name : ['exporter', 'lag_histories', 'serve_settings']
     test(name, find_program(name + '.py'), args: [fencepost],
       suite: 'interop', env: interop_environment, timeout: 300)
   endforeach

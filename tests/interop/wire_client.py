@@ -9,6 +9,7 @@ PRODUCE, LIST_OFFSETS, METADATA, OFFSET_COMMIT, FIND_COORDINATOR = 0, 2, 3, 8, 1
 JOIN_GROUP, SYNC_GROUP, CREATE_TOPICS, DELETE_RECORDS, INIT_PRODUCER_ID = 11, 14, 19, 21, 22
 ADD_PARTITIONS_TO_TXN, ADD_OFFSETS_TO_TXN, END_TXN, TXN_OFFSET_COMMIT = 24, 25, 26, 28
 LEAVE_GROUP, CREATE_ACLS = 13, 30
+INCREMENTAL_ALTER_CONFIGS = 44
 ONE_RECORD = [("k", "v")]
 
 
@@ -105,6 +106,10 @@ class WireClient:
         body = array([string(topic) + struct.pack(">ihi", partitions, 1, 0) + configs])
         self.succeed(CREATE_TOPICS, 2, body + struct.pack(">i?", 30000, False), 10 + len(topic))
 
+    def configure(self, topic, key, value):
+        entries = array([string(key) + b"\0" + string(str(value))])
+        self.succeed(INCREMENTAL_ALTER_CONFIGS, 0, array([b"\2" + string(topic) + entries]) + b"\0", 8)
+
     def produce(self, topic, pairs=ONE_RECORD, producer=None):
         """Returns the offset of the first record."""
         sequence = producer.sequences.get(topic, 0) if producer else -1
@@ -145,15 +150,15 @@ class WireClient:
         offsets = only_partition(topic, struct.pack(">q", offset) + string(""))
         self.succeed(TXN_OFFSET_COMMIT, 1, name + string(group) + identity + offsets, -2)
 
-    def join(self, group, topic):
-        """Becomes the only member for five minutes, and takes partition 0. Returns its id."""
+    def join(self, group, topic, is_assigned=True):
+        """Becomes the only member for five minutes, with partition 0 or none. Returns its id."""
         self.succeed(FIND_COORDINATOR, 1, string(group) + b"\0", 4)
         subscription = b"\0\0" + array([string(topic)]) + blob(b"")
         body = string(group) + struct.pack(">ii", 300000, 300000) + string("") + string("consumer")
         joined = self.succeed(JOIN_GROUP, 2, body + array([string("range") + blob(subscription)]), 4)
         at = 10 + len(string("range"))
         leader = joined[at:at + 2 + struct.unpack_from(">h", joined, at)[0]]
-        assignment = blob(b"\0\0" + only_partition(topic) + blob(b""))
+        assignment = blob(b"\0\0" + (only_partition(topic) if is_assigned else array([])) + blob(b""))
         body = string(group) + joined[6:10] + leader + array([leader + assignment])
         self.succeed(SYNC_GROUP, 1, body, 4)
         return leader[2:].decode()

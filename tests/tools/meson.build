@@ -73,15 +73,18 @@ test('field walk', executable('field_walk_test', 'field_walk_test.cc', 'degraded
   suite: 'quick')
 
 test('incidents', executable('incidents_test', 'incidents/fence_risks_test.cc',
-  'incidents/busy_cluster_test.cc',
+  'incidents/busy_cluster_test.cc', 'alerts/memory_test.cc',
   'incidents/group_reader.cc', 'incidents/incident.cc', 'incidents/incidents_test.cc',
   override_options: unoptimised, link_with: test_main,
   dependencies: [command_parts, page, catch2]), timeout: 240)
 
-test('alerts', find_program('alerts/alerts.py'), timeout: 240, env: ['PYTHONDONTWRITEBYTECODE=1'],
-  args: [executable('alert_histories', 'alerts/histories.cc', 'alerts/pipeline.cc',
-    'incidents/group_reader.cc', override_options: unoptimised,
-    dependencies: [command_parts, page, simulated_cluster])])
+alert_histories = executable('alert_histories', 'alerts/exporter_process.cc', 'alerts/histories.cc',
+  'alerts/pipeline.cc', 'incidents/group_reader.cc', override_options: unoptimised,
+  dependencies: [command_parts, page, simulated_cluster])
+foreach name : ['alerts', 'exporter_alerts']
+  test(name, find_program('alerts' / name + '.py'), args: [alert_histories], timeout: 240,
+    env: ['PYTHONDONTWRITEBYTECODE=1'])
+endforeach
 
 test('guarantees', executable('guarantees_test', 'scenario/guarantees_test.cc',
   'scenario/hidden_cluster.cc', 'scenario/scenario_text.cc', override_options: unoptimised,

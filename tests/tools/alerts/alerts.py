@@ -2,7 +2,7 @@
 """Every lasting incident fires an alert with its cause, and no healthy history fires any.
 
 promtool evaluates the shipped rules on what `probe` printed during generated histories.
-usage: [FENCEPOST_SEED=1] [HISTORIES=21] alerts.py ALERT_HISTORIES
+usage: [FENCEPOST_SEED=1] [HISTORIES=22] alerts.py ALERT_HISTORIES
 """
 import functools
 import json
@@ -42,6 +42,7 @@ EVENTS = [
     ("share_window", 9, "share_window_full"),
     ("probe_stops", 7, "probe_stale"),
     ("exporter_stops", 7, "probe_missing"),
+    ("dead_listener", 19, "unsubscribed"),
 ]
 
 
@@ -64,12 +65,12 @@ def scrape(runs, end_ms):
     return series
 
 
-def evaluate(series, empty_queries):
+def evaluate(series, empty_queries, rules="alerts.yml"):
     """Returns promtool's complaint, unless each (milliseconds, query) has an empty result."""
     step = f"{STEP_MS}ms"
     checks = [{"expr": query, "eval_time": f"{time}ms", "exp_samples": []} for time, query in empty_queries]
     with tempfile.NamedTemporaryFile("w", suffix=".yml") as file:
-        json.dump({"rule_files": [str(ROOT / "tools/txn/alerts.yml")], "evaluation_interval": step,
+        json.dump({"rule_files": [str(ROOT / "tools/txn" / rules)], "evaluation_interval": step,
                    "tests": [{"interval": step, "input_series": series, "promql_expr_test": checks}]}, file)
         file.flush()
         result = subprocess.run(["promtool", "test", "rules", file.name], capture_output=True,

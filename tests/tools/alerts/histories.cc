@@ -1,6 +1,8 @@
 // Plays a healthy history or an incident on a drawn cluster in virtual time, while `probe` runs
-// once a minute. It prints the runs as JSON, which alerts.py judges. usage: alert_histories SEED
-// EVENT MINUTES healthy|incident
+// once a minute. It prints the runs as JSON, which alerts.py judges. With RESTART_MINUTE, it runs
+// the exporter instead, for exporter_alerts.py.
+//
+// usage: alert_histories SEED EVENT MINUTES healthy|incident [RESTART_MINUTE]
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,11 +12,15 @@
 #include <functional>
 #include <nlohmann/json.hpp>
 
+#include "client/consumer/reader.h"
 #include "client/routing/admin_requests.h"
 #include "client/routing/response_error.h"
 #include "protocol/messages/alter_partition_reassignments.h"
+#include "protocol/messages/create_partitions.h"
+#include "protocol/messages/delete_records.h"
 #include "protocol/messages/incremental_alter_configs.h"
 #include "tests/generated_cluster.h"
+#include "tests/tools/alerts/exporter_process.h"
 #include "tests/tools/alerts/pipeline.h"
 #include "tests/tools/incidents/incident.h"
 #include "tests/tools/incidents/operator_network.h"
@@ -56,6 +62,7 @@ DrawnCluster draw_monitored_cluster(std::uint64_t seed, const std::string& event
   minibroker::ClusterSettings& settings = drawn.settings;
   settings.topics.push_back({"data", 2, 3});
   if (event == "under_min_isr") settings.topics.back().config["min.insync.replicas"] = "2";
+  if (event == "dead_listener") settings.topics.push_back({"other", 1, 3});
   // A shorter timeout would end this incident by itself.
   if (event == "dead_producer" || event == "endless_transaction")
     settings.transaction_max_timeout = minutes(60);
@@ -111,9 +118,11 @@ class MonitoredHistory : public LiveCluster {
     options_.watch = seconds(chance(8) ? 30 : 4);
   }
 
-  nlohmann::json play(const std::string& event, Duration length) {
-    if (event == "poison_record") pipeline_.consumer_fate = ConsumerFate::freezes;
-    if (event == "poison_record" || event == "frozen_consumer" || event == "rejoining_consumer")
+  nlohmann::json play(const std::string& event, Duration length, std::optional<Duration> restart) {
+    const bool never_commits = event == "poison_record" || event == "early_crash";
+    if (never_commits) pipeline_.consumer_fate = ConsumerFate::freezes;
+    if (never_commits || event == "dead_listener" || event == "frozen_consumer" ||
+        event == "rejoining_consumer")
       pipeline_.plan.joins = true;
     if (event == "rejoining_consumer") options_.watch = seconds(35);
     CHECK(run(client.refresh_metadata(std::nullopt)).ok());
@@ -124,9 +133,12 @@ class MonitoredHistory : public LiveCluster {
     start(pipeline_.produce());
     pass(seconds(20 + random_.below(30)));
     if (chance(2)) peek();
-    start(monitor());
+    // With --group, it is an incomplete check when Kafka deletes the empty group.
+    if (event == "early_crash") options_.group.clear();
+    start(restart ? exporter_.run(servers_, monitor_login(), &options_, &runs_) : monitor());
     pass(seconds(90 + random_.below(60)));
     const Instant onset = now();
+    if (restart) exporter_.restart_time = onset + *restart;
     events().at(event)();
     pass(onset + length - now());
     const PipelinePlan& plan = pipeline_.plan;
@@ -143,6 +155,7 @@ class MonitoredHistory : public LiveCluster {
             {"end_ms", to_timestamp(now())},
             {"commits", std::min(pipeline_.commits, pipeline_.offset_commits)},
             {"reads_configs", drawn_.acls != monitor_acls(false)},
+            {"records", record_fates()},
             {"runs", runs_}};
   }
 
@@ -185,6 +198,13 @@ class MonitoredHistory : public LiveCluster {
            set_acls(*world, {drawn_.acls.begin(), drawn_.acls.end() - 1});
          }},
         {"share_window", [this] { abort_many_records(); }},
+        {"early_crash", [this] { pipeline_.consumer_fate = ConsumerFate::dies; }},
+        {"dead_listener", [this] { pipeline_.consumer_fate = ConsumerFate::leaves_topic; }},
+        {"restart_loop", [this] { pipeline_.consumer_fate = ConsumerFate::rewinds; }},
+        {"added_partition", [this] { add_partition(); }},
+        {"recovery", [this] { freeze_for(minutes(16)); }},
+        {"retention", [this] { delete_unread_records(); }},
+        {"purging", [this] { delete_read_records(); }},
     };
   }
 
@@ -198,6 +218,7 @@ class MonitoredHistory : public LiveCluster {
       if (sharer_.kind == GroupKind::consumer) continue;
       const std::size_t before = sharer_.received.size();
       sharer_.read_to_end(*this);
+      for (const auto& it : sharer_.received) pipeline_.note_read(it.first, it.second);
       if (sharer_.received.size() > before) ++pipeline_.offset_commits;
     }
   }
@@ -242,6 +263,59 @@ class MonitoredHistory : public LiveCluster {
     client::GroupMember member(client, {"peek", {"data"}, {}, seconds(30)});
     CHECK(run(member.join_group()).ok() && run(member.sync_group()).ok());
     CHECK(run(member.leave_group()).ok());
+  }
+
+  void add_partition() {
+    protocol::CreatePartitionsRequest request;
+    request.topics.push_back({"data", 3, std::nullopt, {}});
+    request.timeout_ms = 30'000;
+    CHECK(client::first_error(
+              run(client.call_broker(drawn_.quirks.controller.value_or(1), request)).value()) ==
+          protocol::ErrorCode::none);
+    pass(seconds(10));
+    pipeline_.partitions = 3;
+  }
+
+  void freeze_for(Duration duration) {
+    pipeline_.consumer_fate = ConsumerFate::freezes;
+    pass(duration);
+    pipeline_.consumer_fate = ConsumerFate::works;
+  }
+
+  void delete_before(std::int64_t offset) {
+    protocol::DeleteRecordsRequest request;
+    request.topics.push_back({"data", {{0, offset, {}}}, {}});
+    request.timeout_ms = 30'000;
+    CHECK(client::first_error(run(client.call_leader({"data", 0}, request)).value()) ==
+          protocol::ErrorCode::none);
+    deleted_before_ = offset;
+  }
+
+  void delete_unread_records() {
+    pipeline_.consumer_fate = ConsumerFate::freezes;
+    pass(minutes(3));
+    const std::int64_t end =
+        run(client::list_ends_within(client, {"data", 0}, seconds(30))).value().last_stable_offset;
+    pass(minutes(1));
+    delete_before(end);
+    freeze_for(seconds(70 + random_.below(100)));
+  }
+
+  // As Kafka Streams does with a repartition topic.
+  void delete_read_records() {
+    for (int turn = 0; turn < 12; ++turn) {
+      pass(seconds(29));
+      delete_before(pipeline_.position(0));
+    }
+  }
+
+  [[nodiscard]] nlohmann::json record_fates() const {
+    nlohmann::json fates = nlohmann::json::array();
+    for (const auto& [index, records] : pipeline_.records)
+      for (const auto& [offset, it] : records)
+        fates.push_back({index, it.written_ms, it.committed_ms, it.read_ms,
+                         index == 0 && offset < deleted_before_});
+    return fates;
   }
 
   void crash_repeatedly() {
@@ -298,15 +372,19 @@ class MonitoredHistory : public LiveCluster {
     brokers().restart(4, now());
   }
 
-  // Each run is a new process.
-  asio::awaitable<int> monitor() {
+  static client::ClusterClientOptions monitor_login() {
     client::ClusterClientOptions login;
     login.connection.sasl.emplace().username = "monitor";
     login.connection.sasl->password = "secret";
+    return login;
+  }
+
+  // Each run is a new process.
+  asio::awaitable<int> monitor() {
     while (true) {
       const Instant next = now() + minutes(1);
       client::ClusterClient& cluster =
-          probes_.emplace_back(network_, world->clock(), servers_, login);
+          probes_.emplace_back(network_, world->clock(), servers_, monitor_login());
       txn::GroupChecks checks;
       const Result<void> checked = co_await txn::check_groups(cluster, &options_, &checks);
       cluster.close();
@@ -337,6 +415,8 @@ class MonitoredHistory : public LiveCluster {
   std::vector<client::Address> servers_;
   std::deque<client::ClusterClient> probes_;
   txn::GroupCheckOptions options_;
+  ExporterProcess exporter_{*world, drawn_.settings.seed};
+  std::int64_t deleted_before_ = 0;
   nlohmann::json runs_;
 };
 
@@ -349,7 +429,9 @@ int main(int argc, char** argv) try {
   const std::string& event = words.at(1);
   MonitoredHistory history(draw_monitored_cluster(std::stoull(words.at(0)), event),
                            words.at(3) == "healthy");
-  fmt::print("{}\n", history.play(event, minutes(std::stoi(words.at(2)))).dump());
+  std::optional<fencepost::Duration> restart;
+  if (words.size() > 4) restart = minutes(std::stoi(words[4]));
+  fmt::print("{}\n", history.play(event, minutes(std::stoi(words.at(2))), restart).dump());
   // The applications' coroutines never end, so their clients must not be destroyed.
   std::_Exit(std::fflush(stdout));
 } catch (const std::exception& error) {

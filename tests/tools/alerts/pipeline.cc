@@ -37,7 +37,25 @@ Pipeline::Pipeline(scenario::World& world, PipelinePlan drawn)
       world_(world),
       producing_(network_, world.clock(), world.bootstrap()),
       consuming_(network_, world.clock(), world.bootstrap()),
-      member_(consuming_, {"g", {"data"}, {}, std::chrono::seconds(30)}) {}
+      member_(consuming_, {"g", {"data"}, {}, std::chrono::seconds(30)}),
+      other_listener_(consuming_, {"g", {"other"}, {}, std::chrono::seconds(30)}) {}
+
+void Pipeline::note_read(int index, std::int64_t offset) {
+  std::int64_t& read_ms = records[index][offset].read_ms;
+  if (read_ms < 0) read_ms = to_timestamp(world_.clock().now());
+}
+
+asio::awaitable<bool> Pipeline::send(client::TransactionalSession* producer,
+                                     const client::ProduceCall* call) {
+  const auto response = co_await producer->produce(*call);
+  if (!response || client::first_error(*response) != protocol::ErrorCode::none) co_return false;
+  const std::int64_t base = response->responses.at(0).partition_responses.at(0).base_offset;
+  for (std::int64_t offset = base; offset < base + std::ssize(call->records); ++offset) {
+    uncommitted_.push_back(&records[call->partition.partition][offset]);
+    uncommitted_.back()->written_ms = to_timestamp(world_.clock().now());
+  }
+  co_return true;
+}
 
 asio::awaitable<bool> Pipeline::write(client::TransactionalSession* producer, int index) {
   protocol::NewRecord record;
@@ -48,23 +66,27 @@ asio::awaitable<bool> Pipeline::write(client::TransactionalSession* producer, in
   call.partition = {"data", index};
   call.records.assign(static_cast<std::size_t>(plan.batch_records), record);
   call.base_sequence = producer->reserve_sequence(call.partition, plan.batch_records);
-  const ProducerStep send = [&](client::ProducerOverrides overrides) {
+  const ProducerStep attempt = [&](client::ProducerOverrides overrides) {
     call.overrides = overrides;
-    return succeeds(producer->produce(call));
+    return send(producer, &call);
   };
-  co_return co_await retry_step(world_.clock(), &send);
+  co_return co_await retry_step(world_.clock(), &attempt);
 }
 
 asio::awaitable<bool> Pipeline::run_transaction(client::TransactionalSession* producer) {
   client::Clock& clock = world_.clock();
   const Instant end = clock.now() + plan.commit_interval;
+  uncommitted_.clear();
+  std::vector<TopicPartition> written(static_cast<std::size_t>(partitions));
+  for (int index = 0; TopicPartition & it : written) it = {"data", index++};
   const ProducerStep add = [&](client::ProducerOverrides overrides) {
-    return succeeds(producer->add_partitions_to_txn({{"data", 0}, {"data", 1}}, overrides));
+    return succeeds(producer->add_partitions_to_txn(written, overrides));
   };
   bool is_sound = true;
   if (producer->needs_add_partitions()) is_sound = co_await retry_step(clock, &add);
   do {
-    for (int index = 0; index < 2 && is_sound; ++index) is_sound = co_await write(producer, index);
+    for (int index = 0; index < std::ssize(written) && is_sound; ++index)
+      is_sound = co_await write(producer, index);
     if (!is_sound || producer_fate == ProducerFate::dies) co_return is_sound;
     const Instant next = clock.now() + plan.write_interval;
     co_await clock.sleep_until(ends_transactions ? std::min(end, next) : next);
@@ -94,6 +116,9 @@ asio::awaitable<int> Pipeline::produce() {
         world_.cluster()->faults().add(rule);
       }
       is_sound = co_await run_transaction(&producer);
+      for (RecordFate* it : uncommitted_)
+        if (is_sound && !aborts && producer_fate != ProducerFate::dies)
+          it->committed_ms = to_timestamp(world_.clock().now());
       if (is_sound && fate != ProducerFate::works) co_return commits;
       if (is_sound) ++commits;
       if (plan.changes_id) break;
@@ -101,18 +126,26 @@ asio::awaitable<int> Pipeline::produce() {
   }
 }
 
-asio::awaitable<void> Pipeline::stay_in_group() {
+asio::awaitable<void> Pipeline::stay_in_group(client::GroupMember& member) {
   client::MemberOverrides overrides;
   overrides.call.fresh_lookup = true;
-  if (consumer_fate == ConsumerFate::rejoins) (void)co_await member_.leave_group(overrides);
-  if (!member_.member_id().empty()) {
-    const auto beat = co_await member_.heartbeat(overrides);
+  if (consumer_fate == ConsumerFate::rejoins) (void)co_await member.leave_group(overrides);
+  if (!member.member_id().empty()) {
+    const auto beat = co_await member.heartbeat(overrides);
     if (!beat || beat->error_code == protocol::ErrorCode::none || is_retriable(beat->error_code))
       co_return;
-    if (beat->error_code == protocol::ErrorCode::unknown_member_id) member_.forget();
+    if (beat->error_code == protocol::ErrorCode::unknown_member_id) member.forget();
   }
-  const bool has_joined = co_await succeeds(member_.join_group(overrides));
-  if (has_joined) (void)co_await member_.sync_group(overrides);
+  const bool has_joined = co_await succeeds(member.join_group(overrides));
+  if (has_joined) (void)co_await member.sync_group(overrides);
+}
+
+asio::awaitable<bool> Pipeline::commit_offset(int index, std::int64_t offset) {
+  std::vector<client::CommittedOffset> offsets;
+  offsets.push_back({{"data", index}, offset});
+  client::MemberOverrides overrides;
+  overrides.call.fresh_lookup = true;
+  co_return co_await succeeds(member_.offset_commit(offsets, overrides));
 }
 
 asio::awaitable<bool> Pipeline::read_and_commit(int index) {
@@ -123,7 +156,11 @@ asio::awaitable<bool> Pipeline::read_and_commit(int index) {
   bool is_at_end = false;
   for (std::int64_t position = offsets_[index];;) {
     const auto fetched = co_await client::fetch(consuming_, partition, position, options);
+    if (fetched.ok() && fetched->error_code == protocol::ErrorCode::offset_out_of_range)
+      if (const auto log = world_.cluster()->partition("data", index, 0))
+        offsets_[index] = log->log_start_offset;
     if (!fetched || fetched->error_code != protocol::ErrorCode::none) co_return false;
+    for (const protocol::Record& it : fetched->records) note_read(index, it.offset);
     if (!fetched->records.empty()) offsets_[index] = fetched->records.back().offset + 1;
     is_at_end =
         fetched->last_stable_offset >= 0 && fetched->position >= fetched->last_stable_offset;
@@ -131,18 +168,20 @@ asio::awaitable<bool> Pipeline::read_and_commit(int index) {
     if (is_at_end || fetched->position == position) break;
     position = fetched->position;
   }
-  std::vector<client::CommittedOffset> offsets;
-  offsets.push_back({partition, offsets_[index]});
-  client::MemberOverrides overrides;
-  overrides.call = options.call;
-  const bool is_committed = co_await succeeds(member_.offset_commit(offsets, overrides));
+  const bool is_committed = co_await commit_offset(index, offsets_[index]);
   co_return is_committed&& is_at_end;
 }
 
 asio::awaitable<int> Pipeline::consume() {
   client::Clock& clock = world_.clock();
   for (Instant due = clock.now(); consumer_fate != ConsumerFate::dies;) {
-    if (plan.joins) co_await stay_in_group();
+    client::GroupMember& member =
+        consumer_fate == ConsumerFate::leaves_topic ? other_listener_ : member_;
+    if (plan.joins) co_await stay_in_group(member);
+    // Each start of a restart loop reads the same few records again.
+    const std::int64_t back = 2 - to_timestamp(clock.now()) / 23'000 % 3;
+    for (int index = 0; index < 2 && consumer_fate == ConsumerFate::rewinds; ++index)
+      co_await commit_offset(index, std::max<std::int64_t>(offsets_[index] - back, 0));
     if (consumer_fate == ConsumerFate::works && clock.now() >= due) {
       const bool has_first = co_await read_and_commit(0);
       const bool has_second = co_await read_and_commit(1);

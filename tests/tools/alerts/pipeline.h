@@ -4,6 +4,7 @@
 
 #include <map>
 #include <string>
+#include <vector>
 
 #include "client/group/group_member.h"
 #include "client/producer/transactional_session.h"
@@ -25,7 +26,14 @@ struct PipelinePlan {
 };
 
 enum class ProducerFate { works, dies, loses_marker };
-enum class ConsumerFate { works, freezes, dies, rejoins };
+enum class ConsumerFate { works, freezes, dies, rejoins, rewinds, leaves_topic };
+
+// What really became of a record. A time of -1 means never.
+struct RecordFate {
+  std::int64_t written_ms = -1;
+  std::int64_t committed_ms = -1;
+  std::int64_t read_ms = -1;  // for the first time
+};
 
 class Pipeline {
  public:
@@ -34,6 +42,8 @@ class Pipeline {
   // Each returns the number of its commits, if it dies.
   asio::awaitable<int> produce();
   asio::awaitable<int> consume();
+  void note_read(int index, std::int64_t offset);
+  [[nodiscard]] std::int64_t position(int index) { return offsets_[index]; }
 
   PipelinePlan plan;
   ProducerFate producer_fate = ProducerFate::works;
@@ -42,11 +52,16 @@ class Pipeline {
   bool aborts = false;
   int commits = 0;
   int offset_commits = 0;
+  int partitions = 2;  // that the producer knows of; the consumer never learns of more
+  std::map<int, std::map<std::int64_t, RecordFate>> records;  // by partition and offset
 
  private:
+  asio::awaitable<bool> send(client::TransactionalSession* producer,
+                             const client::ProduceCall* call);
   asio::awaitable<bool> write(client::TransactionalSession* producer, int index);
   asio::awaitable<bool> run_transaction(client::TransactionalSession* producer);
-  asio::awaitable<void> stay_in_group();
+  asio::awaitable<void> stay_in_group(client::GroupMember& member);
+  asio::awaitable<bool> commit_offset(int index, std::int64_t offset);
   asio::awaitable<bool> read_and_commit(int index);
 
   scenario::World& world_;
@@ -54,6 +69,8 @@ class Pipeline {
   client::ClusterClient producing_;
   client::ClusterClient consuming_;
   client::GroupMember member_;
+  client::GroupMember other_listener_;
+  std::vector<RecordFate*> uncommitted_;
   std::map<int, std::int64_t> offsets_;  // after the last record that was read
 };
 

@@ -1,0 +1,131 @@
+#!/usr/bin/env python3
+"""The exporter's alerts fire when records go unread or are lost, and only then.
+
+promtool evaluates the shipped rules on generated histories, in each of which the exporter restarts.
+The judge is the list of records that the producer wrote and the consumer really read.
+usage: [FENCEPOST_SEED=1] [HISTORIES=8] exporter_alerts.py ALERT_HISTORIES
+"""
+import collections
+import functools
+import json
+import math
+import os
+import shutil
+import subprocess
+import sys
+
+from alerts import STEP_MS, cases, evaluate, samples_of, scrape
+
+MINUTE = 60_000
+UNREAD = 'ALERTS{alertname="FencepostRecordsUnread",group="g"}'
+LOST = 'ALERTS{alertname="FencepostRecordsLost"}'
+PAGE = 'ALERTS{alertstate="firing",severity="critical"}'
+# The event, its minutes until the exporter restarts, and the severity and causes of an alert that
+# has to be firing by then. No other cause may ever fire.
+EVENTS = [
+    ("steady", 17, "", ""),
+    ("retention", 9, "critical", "records_deleted"),
+    ("added_partition", 15, "critical", "no_member"),
+    ("early_crash", 13, "warning", "no_committed_offset"),
+    ("dead_listener", 14, "warning", "unsubscribed"),
+    ("restart_loop", 17, "critical", "rewinding"),
+    ("recovery", 15, "critical", "stuck|no_member"),
+    ("cluster_down", 9, "critical", "cluster_unreachable"),
+    ("rolling_restart", 12, "", ""),
+    ("purging", 3, "", ""),
+    ("share_steady", 14, "", ""),
+    ("reassignment", 14, "", ""),
+    ("spare_broker_down", 17, "", ""),
+    ("no_leader", 9, "critical", "no_leader|open_transaction"),
+    ("no_coordinator", 9, "critical", "no_leader"),
+    ("under_min_isr", 18, ".*", "under_min_isr|waiting_for_replicas|possibly_under_min_isr"),
+    ("lost_marker", 10, "critical", "hanging_transaction"),
+    ("dead_producer", 15, "critical", "open_transaction"),
+    ("endless_transaction", 15, "critical", "open_transaction"),
+    ("poison_record", 13, "warning", "no_committed_offset"),
+    ("crash_loop", 15, "critical", "stuck|no_member|rebalancing"),
+    ("frozen_consumer", 15, "critical", "stuck"),
+    ("dead_consumer", 15, "critical", "no_member"),
+    ("rejoining_consumer", 15, "critical", "rebalancing"),
+    ("lost_permission", 8, "critical", "check_incomplete"),
+    ("share_window", 16, "critical", "share_window_full"),
+]
+Record = collections.namedtuple("Record", "partition written committed read is_deleted")
+
+
+def starved_for(records, now, since):
+    """The longest time that a record has waited, from the field `since`, while its partition had no read."""
+    last_read = collections.defaultdict(int)
+    for it in records:
+        if it.read <= now:
+            last_read[it.partition] = max(last_read[it.partition], it.read)
+    return max([0] + [now - max(getattr(it, since), last_read[it.partition])
+                      for it in records if it.read > now and not it.is_deleted])
+
+
+def demands_of_reads(records, times, restart):
+    """Yields each time with a query that has to be empty then."""
+    for now in times:
+        # A check and a commit take time, and so does the restart.
+        delay = (3 if now < restart else 7) * MINUTE
+        if all(starved_for(records, it, "written") < 9 * MINUTE for it in range(now - delay, now + 1, STEP_MS)):
+            yield now, UNREAD
+        if now < restart and starved_for(records, now, "committed") > 15 * MINUTE:
+            yield now, f"absent({UNREAD})"
+        if starved_for(records, now, "written") > 4 * MINUTE:
+            yield now, f"{PAGE} offset {STEP_MS}ms unless {PAGE}"
+
+
+def timeline(history):
+    return "\n".join([history["story"]] + [
+        f"{(run['time_ms'] - history['runs'][0]['time_ms']) // 1000:5} s {run['gaps']} " + " ".join(
+            f"{name.removeprefix('fencepost_')}={value}" for name, value in samples_of(run).items()
+            if value != "0" and "peek" not in name and any(it in name for it in ["topic_stalled", "lost", "problem", "warning"]))
+        for run in history["runs"]])
+
+
+def judge(seed, program):
+    event, minutes, severity, causes = EVENTS[seed % len(EVENTS)]
+    length = minutes + (9 if event == "recovery" else 5)
+    history = json.loads(subprocess.check_output(
+        [program, *map(str, [seed, event, length, "incident" if causes else "healthy", minutes])]))
+    runs, end, restart = history["runs"], history["end_ms"], history["onset_ms"] + minutes * MINUTE
+    start = runs[0]["time_ms"]
+    records = [Record(*(math.inf if it == -1 else it for it in row)) for row in history["records"]]
+    assert any(it.read < end for it in records) != (causes == "no_committed_offset"), timeline(history)
+    queries = list(demands_of_reads(set(records), range(start, end, STEP_MS), restart))
+
+    lost = sum(it.is_deleted and it.committed < it.read == math.inf for it in records)
+    counted = max(float(samples_of(it).get('fencepost_topic_lost_records_total{group="g",topic="data"}', 0)) for it in runs)
+    assert abs(counted - lost) <= math.ceil(lost / 10), f"{counted} of {lost} counted\n{timeline(history)}"
+    queries.append((end, f"absent({LOST})" if lost else f"count_over_time({LOST}[1d])"))
+    # A group that has left without a commit, as "peek" has, may get a warning.
+    queries.append((end, f'count_over_time(ALERTS{{alertstate="firing",cause!~"{causes or "none"}"}}[1d])'
+                         ' unless count_over_time(ALERTS{group="peek",severity="warning"}[1d])'))
+    if causes:
+        queries.append((restart, f'absent(ALERTS{{alertstate="firing",group!="peek",severity=~"{severity}"}})'))
+    if event == "recovery":
+        queries.append((end, UNREAD))
+
+    # In the end the exporter dies for good, which has to page and must resolve no page.
+    runs.append({"time_ms": end, "metrics": "", "gaps": "down"})
+    last = end + 8 * MINUTE
+    queries += [(last, 'absent(ALERTS{alertstate="firing",cause="exporter_down"})'), (last, f"{PAGE} offset 8m unless {PAGE}")]
+    for run in runs:
+        run["metrics"] += f"up {int(bool(run['metrics']))}\n"
+    complaint = evaluate(scrape(runs, last), [(now - start, it) for now, it in queries], "exporter-alerts.yml")
+    assert not complaint, f"{complaint}\n{timeline(history)}"
+
+
+def main(program):
+    if not shutil.which("promtool"):
+        print("promtool is not installed")
+        sys.exit(77)
+    first = int(os.environ.get("FENCEPOST_SEED", "1"))
+    seeds = range(first, first + int(os.environ.get("HISTORIES", "8")))
+    cases.run([(f"FENCEPOST_SEED={it} {EVENTS[it % len(EVENTS)][0]}", functools.partial(judge, it))
+               for it in seeds], program)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

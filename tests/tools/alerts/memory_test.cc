@@ -1,0 +1,299 @@
+// The exporter's memory, on a model of one log and its consumer. The model knows which records were
+// really read. exporter_alerts.py does the same with brokers and the rules.
+#include <algorithm>
+#include <cstdlib>
+
+#include "client/admin/lag_verdict.h"
+#include "protocol/base/random.h"
+#include "tests/catch.h"
+#include "tools/txn/exporter/exporter_metrics.h"
+#include "tools/txn/exporter/state_file.h"
+
+namespace fencepost::tools::txn {
+namespace {
+
+// The group "g" on the topic "t". Its state goes through the file's format after every check.
+struct WatchedLog {
+  [[nodiscard]] std::int64_t end() const { return std::ssize(log); }
+  [[nodiscard]] std::int64_t unread(std::int64_t from, std::int64_t to) const {
+    return std::count(log.begin() + std::min(from, to), log.begin() + to, 'r');
+  }
+  void sample() {
+    now += milliseconds(1500);
+    if (committed >= 0) points.push_back({now, committed, end(), end(), start});
+  }
+
+  [[nodiscard]] client::PartitionLag lag_of(int index) const {
+    client::CommittedOffsets offsets;
+    if (committed >= 0) offsets.offsets[{"t", index}] = committed;
+    client::PartitionLag lag = client::bounded_lag({"t", index}, {start, end(), end()}, offsets);
+    lag.verdict = verdict;
+    if (is_offline) lag.bounds.reset();
+    if (!may_read && lag.lag > 0) lag.read_failure = client::read_limit_reached();
+    if (!may_read) return lag;
+    lag.counts.readable = 0;
+    for (std::int64_t offset = end() - 1; offset >= std::max(start, committed); --offset)
+      if (log.begin()[offset] != '-') {
+        ++lag.counts.readable;
+        lag.counts.oldest_readable = client::DatedOffset{offset};
+      }
+    return lag;
+  }
+
+  void check() {
+    GroupChecks checks;
+    checks.now_ms = to_timestamp(now);
+    checks.ended = now;
+    checks.gaps = gaps;
+    if (is_listed) {
+      GroupCheck& it = checks.groups.emplace_back();
+      it.description = {.group = "g", .type = "consumer", .state = "Empty"};
+      for (int index = 0; index < partitions; ++index) {
+        it.lag.partitions.push_back(lag_of(index));
+        it.points[{"t", index}] = points;
+      }
+    }
+    points.clear();
+    remember_check(checks, client::MetadataCache(), std::chrono::minutes(10), groups);
+    groups = decode_memories(encode_memories(groups)).value_or(GroupMemories());
+    metrics = progress_metrics(groups, checks);
+  }
+
+  // Checks once a minute, and returns the cause and severity of the finding, if there is one.
+  std::string after(int minutes, std::int64_t step = 0) {
+    for (int minute = 0; minute < minutes; ++minute) {
+      committed += step;
+      now += milliseconds(58'500);
+      sample();
+      check();
+    }
+    const std::size_t at = metrics.find("cause=");
+    if (at == std::string::npos) return "";
+    const std::string labels = metrics.substr(at + 7, metrics.find('}', at) - at - 7);
+    return labels.substr(0, labels.find('"')) +
+           (labels.ends_with("critical\"") ? " pages" : " warns");
+  }
+  TopicMemory& topic() { return groups.at("g").topics.at("t"); }
+
+  // 'r' is a record, 'x' one that was read, and '-' a marker or an aborted record.
+  std::string log = std::string(200, 'r');
+  std::int64_t start = 0;
+  std::int64_t committed = 100;
+  client::LagVerdict verdict = client::LagVerdict::behind;
+  int partitions = 1;
+  bool may_read = true;
+  bool is_offline = false;
+  bool is_listed = true;
+  std::vector<Error> gaps = {};
+  Instant now{std::chrono::hours(1000)};
+  std::vector<client::OffsetPoint> points = {};
+  GroupMemories groups = {};
+  std::string metrics = {};
+};
+
+// It fetches ahead, and applies auto.offset.reset only when its buffer is empty.
+struct BufferingConsumer {
+  std::int64_t speed;  // offsets per sample
+  std::int64_t buffer;
+  bool resets_to_latest;
+  std::int64_t position = 0;
+  std::int64_t fetched = 0;
+  std::int64_t processed = 0;  // the offset after the last record
+
+  void work(WatchedLog& it) {
+    if (position == fetched && position < it.start)
+      position = fetched = resets_to_latest ? it.end() : it.start;
+    const std::int64_t goal = position + speed;
+    if (fetched >= it.start) fetched = std::min(it.end(), goal + buffer);
+    for (; position < std::min(goal, fetched); ++position)
+      if (it.log.begin()[position] == 'r') {
+        it.log.begin()[position] = 'x';
+        processed = position + 1;
+      }
+  }
+};
+
+std::int64_t drawn_from(Random& random, std::initializer_list<int> values) {
+  return values.begin()[random.below(values.size())];
+}
+
+TEST_CASE("The counter has the records that a slow consumer never read", "[exporter]") {
+  int losses = 0;
+  for (std::uint64_t seed = 0; seed < 150; ++seed) {
+    CAPTURE(seed);
+    Random random(seed, "loss");
+    WatchedLog it{.log = "", .committed = 0};
+    const char* pattern = random.below(2) == 0 ? "rrrrrr" : "rr-r--";
+    BufferingConsumer consumer{6, drawn_from(random, {0, 30, 200, 2000}), random.below(2) == 0};
+    const std::int64_t commit_interval = drawn_from(random, {1, 3});
+    const auto deletion = static_cast<int>(60 + random.below(20));
+    const std::int64_t death = drawn_from(random, {50, 90, 999, 999});
+    while (it.end() < 1500) it.log += pattern;
+    for (int tick = 0; tick <= 240; ++tick) {
+      it.log += pattern;
+      if (tick == deletion) it.start = consumer.position + drawn_from(random, {400, 700});
+      if (tick < death) consumer.work(it);
+      if (tick % commit_interval == 0) it.committed = consumer.processed;
+      it.sample();
+      if (tick % 20 == 0) it.check();
+    }
+    const std::int64_t lost = it.unread(0, it.start);
+    CAPTURE(lost, it.topic().lost_records);
+    REQUIRE(it.topic().recent_loss.is_sure == (lost > 0));
+    REQUIRE(std::abs(it.topic().lost_records - lost) <= consumer.speed * commit_interval);
+    if (lost > 0) ++losses;
+  }
+  CHECK((losses > 50 && losses < 140));
+}
+
+TEST_CASE("An application that deletes what it has read loses nothing", "[exporter]") {
+  for (std::uint64_t seed = 0; seed < 150; ++seed) {
+    CAPTURE(seed);
+    Random random(seed, "purge");
+    WatchedLog it{.log = std::string(random.below(2) * 2000, 'r'), .committed = 0};
+    BufferingConsumer consumer{drawn_from(random, {20, 5000}), 0, false};
+    const std::int64_t commit_interval = drawn_from(random, {1, 3, 20});
+    const std::int64_t outage = drawn_from(random, {60, 999});
+    for (int tick = 0; tick <= 200; ++tick) {
+      if (random.below(3) == 0) it.log += std::string(random.below(20) == 0 ? 300 : 2, 'r') + "-";
+      // The commit and the deletion may fall between the two requests of a sample.
+      it.sample();
+      consumer.work(it);
+      if (tick % commit_interval == 0) it.committed = consumer.processed;
+      if (random.below(10) == 0)
+        it.start = std::max(it.start, it.committed - drawn_from(random, {0, 1}));
+      if (random.below(2) == 0) it.points.back().log_start_offset = it.start;
+      if (tick > outage && tick < outage + 90) {
+        it.points.clear();
+      } else if (tick % 20 == 0) {
+        it.sample();
+        it.check();
+        REQUIRE(it.metrics.find("severity=") == std::string::npos);
+      }
+    }
+    REQUIRE(it.start > 0);
+  }
+}
+
+TEST_CASE("Markers and aborted records neither wait nor get lost", "[exporter]") {
+  WatchedLog it{.log = "xx-----", .committed = 2};
+  CHECK(it.after(15).empty());
+  it.start = it.end();
+  CHECK(it.after(15).empty());
+  CHECK(it.topic().lost_records == 0);
+}
+
+TEST_CASE("A stall without a known cause pages, until the group advances", "[exporter]") {
+  WatchedLog it{.verdict = client::LagVerdict::unknown};
+  CHECK(it.after(11).empty());
+  CHECK(it.after(1) == "unknown pages");
+  SECTION("the partition is offline") {
+    it.is_offline = true;
+  }
+  SECTION("the log cannot be read") {
+    it.may_read = false;
+  }
+  SECTION("the records are deleted") {
+    it.start = it.end();
+  }
+  SECTION("the offset goes back") {
+    it.committed = 50;
+  }
+  SECTION("the offset leaves the log") {
+    it.committed = 5000;
+  }
+  SECTION("the listener leaves") {
+    it.verdict = client::LagVerdict::unsubscribed;
+  }
+  SECTION("the group cannot be listed") {
+    it.is_listed = false;
+    it.gaps.push_back({ErrorKind::stalled, "no leader"});
+  }
+  for (int minute = 0; minute < 90; ++minute) REQUIRE(it.after(1).ends_with("pages"));
+  it = {.log = it.log + "rrr",
+        .start = it.start,
+        .committed = 201,
+        .now = it.now,
+        .groups = it.groups};
+  CHECK(it.after(1).empty());
+}
+
+TEST_CASE("A replay warns, and pages once it stops or repeats", "[exporter]") {
+  for (const bool repeats : {false, true}) {
+    WatchedLog it;
+    it.after(1);
+    it.committed = 0;
+    CHECK(it.after(30, 1) == "replaying warns");
+    if (repeats) it.committed = 0;
+    CHECK(it.after(12, repeats ? 1 : 0) == (repeats ? "rewinding pages" : "stuck pages"));
+  }
+}
+
+TEST_CASE("A topic that was given up stays a warning when the group stops", "[exporter]") {
+  WatchedLog it{.verdict = client::LagVerdict::unsubscribed};
+  CHECK(it.after(12) == "unsubscribed warns");
+  it.verdict = client::LagVerdict::no_member;
+  CHECK(it.after(30) == "unsubscribed warns");
+}
+
+TEST_CASE("A single offset that cannot be read is a warning", "[exporter]") {
+  CHECK(WatchedLog{.committed = 199, .may_read = false}.after(30) == "unchecked_lag warns");
+  CHECK(WatchedLog{.committed = 150, .may_read = false}.after(30) == "stuck pages");
+}
+
+TEST_CASE("After a truncation, lower offsets are progress", "[exporter]") {
+  WatchedLog it;
+  it.after(1);
+  it.log.resize(60);
+  it.committed = 0;
+  CHECK(it.after(30, 1).empty());
+}
+
+TEST_CASE("A deleted group is forgotten, and one that never committed after an hour",
+          "[exporter]") {
+  WatchedLog deleted;
+  deleted.after(12);
+  deleted.is_listed = false;
+  CHECK(deleted.after(2) == "stuck pages");
+  deleted.after(1);
+  CHECK(deleted.groups.empty());
+  for (const int known_partitions : {0, 1}) {
+    WatchedLog crashed{.committed = -1, .partitions = known_partitions};
+    crashed.after(2);
+    crashed.is_listed = false;
+    CHECK(crashed.after(10) == "no_committed_offset warns");
+    crashed.after(62);
+    CHECK(crashed.groups.empty());
+  }
+}
+
+TEST_CASE("Progress is unknown until a slow group has been watched for long", "[exporter]") {
+  WatchedLog it;
+  it.after(15, 1);
+  CHECK_FALSE(it.topic().is_progress_known);
+  it.after(8, 1);
+  CHECK(it.topic().is_progress_known);
+}
+
+TEST_CASE("The number of series does not grow with the partitions", "[exporter]") {
+  const auto lines = [](int partitions) {
+    WatchedLog it{.partitions = partitions};
+    REQUIRE(it.after(12) == "stuck pages");
+    return std::ranges::count(it.metrics, '\n');
+  };
+  CHECK(lines(100) == lines(10));
+}
+
+TEST_CASE("A state file keeps any name, and is refused if it is cut off", "[exporter]") {
+  WatchedLog it;
+  it.after(12);
+  it.groups["\" \\\n\xff end"] = it.groups.at("g");
+  const std::string text = encode_memories(it.groups);
+  CHECK(progress_metrics(decode_memories(text).value_or(GroupMemories()), {}) ==
+        progress_metrics(it.groups, {}));
+  for (std::size_t size = 0; size + 1 < text.size(); ++size)
+    REQUIRE_FALSE(decode_memories(text.substr(0, size)).has_value());
+}
+
+}  // namespace
+}  // namespace fencepost::tools::txn
