@@ -35,7 +35,7 @@ class Exporter:
         """The values by the rest of each series that begins with this name."""
         connection = http.client.HTTPConnection(self.address, timeout=60)
         connection.request("GET", "/metrics")
-        return dict(re.findall(rf"^fencepost_{name}(.*) (\S+)$", connection.getresponse().read().decode(), re.M))
+        return dict(re.findall(rf"^fencepost_{name}(.*) (\S+)$", connection.getresponse().read().decode(), re.MULTILINE))
 
     def end(self, how=signal.SIGTERM):
         self.process.send_signal(how)

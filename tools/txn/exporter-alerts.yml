@@ -1,7 +1,7 @@
 # Prometheus alerts for the exporter, `fencepost probe --all-groups --http PORT`.
 # MONITORING.md shows the setup, and what to do about each cause.
 #
-# Two rules read their own ALERTS, so that they keep firing while the exporter is down or cannot
+# Three rules read their own ALERTS, so that they keep firing while the exporter is down or cannot
 # see. `and up` lets them end when its scrape target is removed.
 groups:
   - name: fencepost-exporter
@@ -10,29 +10,31 @@ groups:
       - alert: FencepostRecordsUnread
         expr: |
           max without (alertname, alertstate) (
-            ALERTS{alertname="FencepostRecordsUnread"} and on (job, instance, group, topic, severity) fencepost_topic_stalled_partitions
-            or ALERTS{alertname="FencepostRecordsUnread"} and on (job, instance, group, topic) fencepost_topic_progress_unknown
+            ALERTS{alertname="FencepostRecordsUnread"} and ignoring (alertname, alertstate, cause) fencepost_topic_stalled_partitions
+            or ALERTS{alertname="FencepostRecordsUnread"} and ignoring (alertname, alertstate, cause, severity) fencepost_topic_progress_unknown
             or ALERTS{alertname="FencepostRecordsUnread"} and on (job, instance) up
-              unless on (job, instance, group, topic) fencepost_topic_lost_records_total
+              unless ignoring (alertname, alertstate, cause, severity) fencepost_topic_lost_records_total
               unless on (job, instance) fencepost_exporter_list_complete == 1)
-          or on (job, instance, group, topic, severity) fencepost_topic_stalled_partitions
+          or ignoring (cause) fencepost_topic_stalled_partitions
         annotations:
           summary: '{{ $labels.group }} makes no progress on {{ or $labels.topic "its topics" }}: {{ $labels.cause }}.'
           description: The metric fencepost_partition_stalled_seconds has the partitions and their current causes.
 
       - alert: FencepostRecordsLost
-        expr: last_over_time(fencepost_topic_recently_lost_records[45m])
+        expr: |
+          last_over_time(fencepost_topic_recently_lost_records{severity="critical"}[45m])
+          or ignoring (severity) fencepost_topic_recently_lost_records
         labels: {cause: records_deleted}
         annotations:
-          summary: 'About {{ printf "%.0f" $value }} records of {{ $labels.topic }} were deleted before {{ $labels.group }} had committed them.'
+          summary: 'About {{ printf "%.0f" $value }} records of {{ $labels.topic }} {{ if eq $labels.severity "critical" }}were{{ else }}may have been{{ end }} deleted before {{ $labels.group }} had committed them.'
 
-      # A broker restart can spoil a few checks, so `for` has to span more.
+      # A broker restart can spoil a few checks, so a problem has to last. With `for: 5m`, a restart
+      # of Prometheus would resolve the alert.
       - alert: FencepostClusterProblem
         expr: |
-          fencepost_exporter_problem == 1
-          or max without (alertname, alertstate, severity) (ALERTS{alertname="FencepostClusterProblem", alertstate="firing"})
-            and on (job, instance) up unless on (job, instance, cause) fencepost_exporter_problem
-        for: 5m
+          min_over_time(fencepost_exporter_problem[5m]) == 1 and fencepost_exporter_problem and fencepost_exporter_problem offset 5m == 1
+          or max without (alertname, alertstate, severity) (ALERTS{alertname="FencepostClusterProblem"})
+            and on (job, instance) up unless on (job, instance, cause) fencepost_exporter_problem == 0
         labels: {severity: critical}
         annotations:
           summary: 'The exporter on {{ $labels.instance }} reports {{ $labels.cause }}.'
@@ -42,7 +44,9 @@ groups:
       - alert: FencepostClusterUnstable
         expr: |
           max without (cause) (fencepost_exporter_problem) == 1
-          unless on (job, instance) ALERTS{alertname="FencepostClusterProblem", alertstate="firing"}
+          unless on (job, instance) ALERTS{alertname="FencepostClusterProblem"}
+          or max without (alertname, alertstate, cause, severity) (ALERTS{alertname="FencepostClusterUnstable", alertstate="firing"})
+            and on (job, instance) up unless on (job, instance) fencepost_exporter_problem
         for: 10m
         labels: {severity: critical, cause: changing}
         annotations:
@@ -55,10 +59,12 @@ groups:
         annotations:
           summary: '{{ or $labels.group $labels.instance }}: {{ $labels.cause }}.'
 
+      # Only the name of its job identifies an exporter that has never responded.
       - alert: FencepostExporterDown
         expr: |
-          (time() - last_over_time(fencepost_exporter_check_timestamp_seconds[1w]) > 180 and on (job, instance) up)
-          or absent_over_time(fencepost_exporter_check_timestamp_seconds[1w])
+          (up{job="fencepost"} or up and last_over_time(fencepost_exporter_check_timestamp_seconds[1w]))
+          unless time() - last_over_time(fencepost_exporter_check_timestamp_seconds[3m]) < 180
+          or on () absent_over_time(fencepost_exporter_check_timestamp_seconds[1w])
         for: 3m
         labels: {severity: critical, cause: exporter_down}
         annotations:

@@ -100,8 +100,8 @@ def judge(seed, program):
     assert abs(counted - lost) <= math.ceil(lost / 10), f"{counted} of {lost} counted\n{timeline(history)}"
     queries.append((end, f"absent({LOST})" if lost else f"count_over_time({LOST}[1d])"))
     # A group that has left without a commit, as "peek" has, may get a warning.
-    queries.append((end, f'count_over_time(ALERTS{{alertstate="firing",cause!~"{causes or "none"}"}}[1d])'
-                         ' unless count_over_time(ALERTS{group="peek",severity="warning"}[1d])'))
+    excused = 'count_over_time(ALERTS{group="peek",severity="warning"}[1d])'
+    queries.append((end, f'count_over_time(ALERTS{{alertstate="firing",cause!~"{causes or "none"}"}}[1d]) unless {excused}'))
     if causes:
         queries.append((restart, f'absent(ALERTS{{alertstate="firing",group!="peek",severity=~"{severity}"}})'))
     if event == "recovery":
@@ -117,6 +117,22 @@ def judge(seed, program):
     assert not complaint, f"{complaint}\n{timeline(history)}"
 
 
+def targets_and_groups_are_told_apart(_):
+    """Prometheus renames the label `group` if the target has one too. The second target never responds."""
+    target = 'job="fencepost",instance="a",group="production"'
+    series = {f"up{{{target}}}": "1x20", 'up{job="fencepost",instance="b"}': "0x20",
+              f"fencepost_exporter_check_timestamp_seconds{{{target}}}": "0+30x20"}
+    for group, values in [("first", "1x10 stale"), ("second", "_x5 1x15")]:
+        labels = f'{target},exported_group="{group}",topic="t"'
+        series[f"fencepost_topic_lost_records_total{{{labels}}}"] = "0x20"
+        series[f'fencepost_topic_stalled_partitions{{{labels},cause="stuck",severity="critical"}}'] = values
+    queries = ['ALERTS{exported_group="first"}', 'absent(ALERTS{exported_group="second"})',
+               'ALERTS{instance="a",cause="exporter_down"}', 'absent(ALERTS{instance="b",alertstate="firing"})']
+    complaint = evaluate([{"series": name, "values": it} for name, it in series.items()],
+                         [(10 * MINUTE, it) for it in queries], "exporter-alerts.yml")
+    assert not complaint, complaint
+
+
 def main(program):
     if not shutil.which("promtool"):
         print("promtool is not installed")
@@ -124,7 +140,7 @@ def main(program):
     first = int(os.environ.get("FENCEPOST_SEED", "1"))
     seeds = range(first, first + int(os.environ.get("HISTORIES", "8")))
     cases.run([(f"FENCEPOST_SEED={it} {EVENTS[it % len(EVENTS)][0]}", functools.partial(judge, it))
-               for it in seeds], program)
+               for it in seeds] + [("targets and groups are told apart", targets_and_groups_are_told_apart)], program)
 
 
 if __name__ == "__main__":

@@ -47,7 +47,8 @@ struct WatchedLog {
     checks.gaps = gaps;
     if (is_listed) {
       GroupCheck& it = checks.groups.emplace_back();
-      it.description = {.group = "g", .type = "consumer", .state = "Empty"};
+      it.description = {
+          .group = "g", .type = "consumer", .state = has_members ? "Stable" : "Empty"};
       for (int index = 0; index < partitions; ++index) {
         it.lag.partitions.push_back(lag_of(index));
         it.points[{"t", index}] = points;
@@ -81,6 +82,7 @@ struct WatchedLog {
   std::int64_t committed = 100;
   client::LagVerdict verdict = client::LagVerdict::behind;
   int partitions = 1;
+  bool has_members = true;
   bool may_read = true;
   bool is_offline = false;
   bool is_listed = true;
@@ -128,6 +130,7 @@ TEST_CASE("The counter has the records that a slow consumer never read", "[expor
     const std::int64_t commit_interval = drawn_from(random, {1, 3});
     const auto deletion = static_cast<int>(60 + random.below(20));
     const std::int64_t death = drawn_from(random, {50, 90, 999, 999});
+    bool is_order_visible = false;
     while (it.end() < 1500) it.log += pattern;
     for (int tick = 0; tick <= 240; ++tick) {
       it.log += pattern;
@@ -135,12 +138,15 @@ TEST_CASE("The counter has the records that a slow consumer never read", "[expor
       if (tick < death) consumer.work(it);
       if (tick % commit_interval == 0) it.committed = consumer.processed;
       it.sample();
+      is_order_visible = is_order_visible || it.committed < it.start;
       if (tick % 20 == 0) it.check();
     }
     const std::int64_t lost = it.unread(0, it.start);
     CAPTURE(lost, it.topic().lost_records);
-    REQUIRE(it.topic().recent_loss.is_sure == (lost > 0));
-    REQUIRE(std::abs(it.topic().lost_records - lost) <= consumer.speed * commit_interval);
+    const RecordLoss recent = it.topic().recent_loss;
+    REQUIRE(recent.is_sure == (lost > 0 && is_order_visible));
+    const std::int64_t reported = is_order_visible ? it.topic().lost_records : recent.suspected;
+    REQUIRE(std::abs(reported - lost) <= consumer.speed * commit_interval);
     if (lost > 0) ++losses;
   }
   CHECK((losses > 50 && losses < 140));
@@ -154,21 +160,24 @@ TEST_CASE("An application that deletes what it has read loses nothing", "[export
     BufferingConsumer consumer{drawn_from(random, {20, 5000}), 0, false};
     const std::int64_t commit_interval = drawn_from(random, {1, 3, 20});
     const std::int64_t outage = drawn_from(random, {60, 999});
+    const bool speeds_up = random.below(3) == 0;
     for (int tick = 0; tick <= 200; ++tick) {
+      if (speeds_up) consumer.speed = tick < 170 ? 2 : 1000;
       if (random.below(3) == 0) it.log += std::string(random.below(20) == 0 ? 300 : 2, 'r') + "-";
       // The commit and the deletion may fall between the two requests of a sample.
       it.sample();
       consumer.work(it);
       if (tick % commit_interval == 0) it.committed = consumer.processed;
-      if (random.below(10) == 0)
+      if (speeds_up || random.below(10) == 0)
         it.start = std::max(it.start, it.committed - drawn_from(random, {0, 1}));
-      if (random.below(2) == 0) it.points.back().log_start_offset = it.start;
+      if (!speeds_up && random.below(2) == 0) it.points.back().log_start_offset = it.start;
       if (tick > outage && tick < outage + 90) {
         it.points.clear();
       } else if (tick % 20 == 0) {
         it.sample();
         it.check();
-        REQUIRE(it.metrics.find("severity=") == std::string::npos);
+        REQUIRE(it.topic().lost_records == 0);
+        REQUIRE(it.metrics.find(speeds_up ? "critical" : "severity=") == std::string::npos);
       }
     }
     REQUIRE(it.start > 0);
@@ -202,6 +211,16 @@ TEST_CASE("A stall without a known cause pages, until the group advances", "[exp
   SECTION("the offset leaves the log") {
     it.committed = 5000;
   }
+  SECTION("the consumer commits the new log start") {
+    it.start = 150;
+    it.after(1);
+    it.committed = 150;
+  }
+  SECTION("a new log grows past the old offset") {
+    it.log.resize(20);
+    it.after(1);
+    it.log.resize(200, 'r');
+  }
   SECTION("the listener leaves") {
     it.verdict = client::LagVerdict::unsubscribed;
   }
@@ -222,6 +241,8 @@ TEST_CASE("A replay warns, and pages once it stops or repeats", "[exporter]") {
   for (const bool repeats : {false, true}) {
     WatchedLog it;
     it.after(1);
+    it.committed = 50;
+    it.after(1);
     it.committed = 0;
     CHECK(it.after(30, 1) == "replaying warns");
     if (repeats) it.committed = 0;
@@ -229,11 +250,24 @@ TEST_CASE("A replay warns, and pages once it stops or repeats", "[exporter]") {
   }
 }
 
-TEST_CASE("A topic that was given up stays a warning when the group stops", "[exporter]") {
+TEST_CASE("A topic that was given up is a warning while the group has members", "[exporter]") {
   WatchedLog it{.verdict = client::LagVerdict::unsubscribed};
   CHECK(it.after(12) == "unsubscribed warns");
-  it.verdict = client::LagVerdict::no_member;
+  it.verdict = client::LagVerdict::behind;  // A rebalance hides the subscription.
   CHECK(it.after(30) == "unsubscribed warns");
+  it.verdict = client::LagVerdict::no_member;
+  it.has_members = false;
+  CHECK(it.after(5) == "unsubscribed warns");
+  CHECK(it.after(7) == "no_member pages");
+}
+
+TEST_CASE("A log that was emptied before the first check is no evidence of progress",
+          "[exporter]") {
+  WatchedLog it{.start = 200};
+  it.after(60);
+  CHECK_FALSE(it.topic().is_progress_known);
+  it.after(1, 100);
+  CHECK(it.topic().is_progress_known);
 }
 
 TEST_CASE("A single offset that cannot be read is a warning", "[exporter]") {
@@ -258,7 +292,7 @@ TEST_CASE("A deleted group is forgotten, and one that never committed after an h
   deleted.after(1);
   CHECK(deleted.groups.empty());
   for (const int known_partitions : {0, 1}) {
-    WatchedLog crashed{.committed = -1, .partitions = known_partitions};
+    WatchedLog crashed{.committed = -1, .partitions = known_partitions, .has_members = false};
     crashed.after(2);
     crashed.is_listed = false;
     CHECK(crashed.after(10) == "no_committed_offset warns");

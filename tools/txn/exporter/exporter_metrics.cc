@@ -85,15 +85,15 @@ void add_topic_progress(const std::string& labels, const TopicMemory& topic,
   for (const auto& entry : topic.partitions) {
     const PartitionMemory& it = entry.second;
     longest_ms = std::max(longest_ms, it.stall.length_ms());
-    if (it.furthest >= 0) recent.records += it.ledger.endangered(it.furthest);
+    if (it.furthest >= 0) recent.suspected += it.ledger.endangered(it.furthest);
   }
   if (longest_ms > 0 || samples.lag.contains(labels))
     samples.seconds[labels] = static_cast<double>(longest_ms) / 1000;
   if (!topic.is_progress_known) samples.unknown[labels] = 1;
   samples.lost[labels] = static_cast<double>(topic.lost_records);
-  if (recent.records > 0)
+  if (recent.records + recent.suspected > 0)
     samples.recently_lost[with_severity(labels, recent.is_sure)] =
-        static_cast<double>(recent.records);
+        static_cast<double>(recent.records + recent.suspected);
 }
 
 // By cause. The empty name stands for groups that could not be listed.
@@ -117,7 +117,7 @@ void add_group_warnings(const GroupCheck& check, const GroupMemory& memory, std:
     warnings[with_label(labels, "cause", "possibly_under_min_isr")] = 1;
 }
 
-// Has no entry for a cause that an outage may hide.
+// Has no entry for a cause that a gap in the check may hide.
 AffectedGroups affected_groups(const Result<void>& result, const GroupChecks& checks) {
   AffectedGroups affected;
   if (!result) {
@@ -125,12 +125,12 @@ AffectedGroups affected_groups(const Result<void>& result, const GroupChecks& ch
     return affected;
   }
   const ProbeFindings findings = findings_of(checks);
-  // An outage hides only the causes that come after it.
-  const bool has_outage =
-      !findings.empty() && findings.begin()->cause < FindingCause::check_incomplete;
+  // A gap hides only the causes that come after it.
+  const bool has_gap =
+      !findings.empty() && findings.begin()->cause <= FindingCause::check_incomplete;
   for (const FindingCause cause : cluster_causes)
-    if (!has_outage || cause < findings.begin()->cause) affected.try_emplace(cause_code(cause));
-  if (!has_outage) affected.try_emplace("under_min_isr");
+    if (!has_gap || cause < findings.begin()->cause) affected.try_emplace(cause_code(cause));
+  if (!has_gap) affected.try_emplace("under_min_isr");
   for (const ProbeFinding& it : findings)
     if (std::ranges::count(cluster_causes, it.cause) > 0)
       affected[cause_code(it.cause)].insert(it.group);

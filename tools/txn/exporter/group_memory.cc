@@ -65,7 +65,7 @@ void observe_topic(const GroupCheck& check, TopicLags lags, const Uuid& id, cons
     }
     topic.lost_records += loss.records;
     topic.recent_loss.add(loss);
-    if (loss.records > 0) topic.lost_ms = time.now_ms;
+    if (loss.records + loss.suspected > 0) topic.lost_ms = time.now_ms;
   }
   judge_knowledge(lags, time, topic);
 }

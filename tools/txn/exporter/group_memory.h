@@ -32,7 +32,7 @@ struct TopicMemory {
   void fields(Visitor& visit) {
     visit(id, standing.has_offsets, standing.is_given_up, named_ms, advanced_ms, absences,
           watched_since_ms, is_progress_known, lost_records, recent_loss.records,
-          recent_loss.is_sure, lost_ms, partitions);
+          recent_loss.is_sure, recent_loss.suspected, lost_ms, partitions);
   }
 };
 

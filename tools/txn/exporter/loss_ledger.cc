@@ -8,9 +8,8 @@ namespace fencepost::tools::txn {
 
 namespace {
 
-// An advance of this many times the group's usual one looks like an offset reset, or surely is one.
+// An advance of this many times the group's usual one looks like an offset reset.
 constexpr double likely_jump = 3;
-constexpr double sure_jump = 10;
 constexpr std::int64_t buffer_patience_ms = 60'000;
 
 double quotient_of(std::int64_t dividend, std::int64_t divisor) {
@@ -43,11 +42,12 @@ RecordLoss LossLedger::take_advance(std::int64_t from, std::int64_t to,
   if (overtaken_to_ >= 0) {
     reads_buffer_ = !is_jump && (reads_buffer_ || to < overtaken_to_);
     if (!reads_buffer_) loss = {deleted, content_.is_known};
-  } else if (to > log_start_offset && (has_pace || pause_ms > buffer_patience_ms)) {
-    // The deletion and the commit fell between two samples. An application that deletes what it has
-    // read, as Kafka Streams does, looks the same, but does not leap over an old backlog.
-    const double leap = usual_advances_to(std::min(log_start_offset, backlog_end_));
-    if (leap > likely_jump) loss = {deleted, has_pace && leap > sure_jump};
+  } else if (to > log_start_offset && (has_pace || pause_ms > buffer_patience_ms) &&
+             usual_advances_to(std::min(log_start_offset, backlog_end_)) > likely_jump) {
+    // The offset has leapt over an old backlog. Unless the last sample saw the deletion first, an
+    // application may also have sped up and then deleted what it had read.
+    loss = from < log_start_ ? RecordLoss{deleted, content_.is_known}
+                             : RecordLoss{.suspected = deleted};
   }
   if (to >= overtaken_to_) overtaken_to_ = -1;
   if (to >= log_start_offset) reads_buffer_ = false;

@@ -11,10 +11,12 @@ namespace fencepost::tools::txn {
 
 struct RecordLoss {
   std::int64_t records = 0;
-  bool is_sure = false;  // of at least one of them
+  bool is_sure = false;        // of at least one of them
+  std::int64_t suspected = 0;  // further records, which may have been read before their deletion
 
   void add(RecordLoss more) {
     records += more.records;
+    suspected += more.suspected;
     is_sure = is_sure || (more.records > 0 && more.is_sure);
   }
 };
@@ -35,6 +37,7 @@ class LossLedger {
   [[nodiscard]] std::int64_t endangered(std::int64_t furthest) const;
   // No record between the furthest position and this offset is left to read or to count.
   [[nodiscard]] std::int64_t settled() const { return settled_; }
+  [[nodiscard]] std::int64_t log_start_offset() const { return log_start_; }
 
   // For the state file.
   template <class Visitor>

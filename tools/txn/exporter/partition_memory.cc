@@ -2,12 +2,16 @@
 
 #include <algorithm>
 #include <span>
+#include <utility>
 
 #include "client/admin/group_reading.h"
 
 namespace fencepost::tools::txn {
 
 namespace {
+
+// An operator may reset the offsets, and then correct that once.
+constexpr std::int64_t intended_rewinds_max = 2;
 
 // What the samples of one check show.
 struct OffsetMovement {
@@ -21,16 +25,18 @@ OffsetMovement follow_offsets(std::span<const client::OffsetPoint> points, const
   OffsetMovement movement;
   for (const client::OffsetPoint& it : points) {
     const std::int64_t offset = it.committed_offset;
+    const std::int64_t before = std::exchange(memory.last_offset, offset);
     if (offset > it.high_watermark) continue;
+    // After auto.offset.reset, a client may commit the log start without processing anything.
+    const bool is_reset = offset == memory.ledger.log_start_offset();
     const std::int64_t time_ms = time.now_ms - to_milliseconds(time.ended - it.time);
     movement.loss.add(
         memory.ledger.take_sample(memory.furthest, offset, it.log_start_offset, time_ms));
-    if (offset < memory.last_offset) ++memory.rewinds;
-    if (offset > memory.last_offset) movement.has_risen = true;
-    memory.last_offset = offset;
+    if (offset < before) ++memory.rewinds;
+    if (offset > before) movement.has_risen = true;
     if (offset <= memory.furthest) continue;
-    // A client may commit the log start before it has processed anything.
-    if (offset != it.log_start_offset || memory.furthest >= 0) movement.has_advanced = true;
+    // The log may also have grown past an offset that was outside it.
+    if (!is_reset && offset != before) movement.has_advanced = true;
     memory.furthest = offset;
     memory.rewinds = 0;
   }
@@ -70,7 +76,7 @@ StallCause stall_cause(const PartitionMemory& memory, const GroupCheck& check,
   if (lag.verdict == LagVerdict::waiting_for_replicas) return StallCause::waiting_for_replicas;
   if (lag.verdict == LagVerdict::share_window_full) return StallCause::share_window_full;
   if (lag.verdict == LagVerdict::offset_out_of_range) return StallCause::offset_out_of_range;
-  if (memory.rewinds > 1) return StallCause::rewinding;
+  if (memory.rewinds > intended_rewinds_max) return StallCause::rewinding;
   if (memory.waiting == Waiting::behind_transaction || lag.is_blocked)
     return StallCause::open_transaction;
   if (check.watch && check.watch->rebalances.is_rebalancing_repeatedly())
@@ -93,11 +99,12 @@ bool should_have_offset(const PartitionMemory& memory, const GroupCheck& check,
           lag.verdict == client::LagVerdict::no_member);
 }
 
-std::optional<StallCause> stall_excuse(const PartitionMemory& memory, const TopicStanding& topic,
-                                       const OffsetMovement& movement) {
-  if (topic.is_given_up) return StallCause::unsubscribed;
+std::optional<StallCause> stall_excuse(const PartitionMemory& memory, const GroupCheck& check,
+                                       const TopicStanding& topic, const OffsetMovement& movement) {
+  if (topic.is_given_up && check.description.has_members()) return StallCause::unsubscribed;
   if (!topic.has_offsets || !memory.owes_offset) return StallCause::no_committed_offset;
-  if (memory.rewinds == 1 && movement.has_risen) return StallCause::replaying;
+  if (memory.rewinds > 0 && memory.rewinds <= intended_rewinds_max && movement.has_risen)
+    return StallCause::replaying;
   if (memory.waiting == Waiting::unchecked_offsets) return StallCause::unchecked_lag;
   return std::nullopt;
 }
@@ -136,6 +143,7 @@ RecordLoss PartitionMemory::observe(const GroupCheck& check, const client::Parti
   if (points.empty()) ledger.take_sample(furthest, -1, log.log_start_offset, time.now_ms);
   if (!movement.has_advanced) movement.loss.add(ledger.give_up(furthest, time.now_ms));
   if (lag.committed_offset <= log.high_watermark) ledger.take_counts(furthest, lag, log);
+  const bool is_abandoned = lag.verdict == client::LagVerdict::abandoned;
   const bool was_reading = owes_offset && topic.has_offsets;
   owes_offset = owes_offset || should_have_offset(*this, check, lag, log);
 
@@ -150,13 +158,16 @@ RecordLoss PartitionMemory::observe(const GroupCheck& check, const client::Parti
   if (waiting == Waiting::nothing)
     rewinds = 0;
   else
-    stall.extend(time, stall_cause(*this, check, lag), stall_excuse(*this, topic, movement));
-  has_kept_up = has_kept_up || waiting == Waiting::nothing ||
+    stall.extend(time, stall_cause(*this, check, lag), stall_excuse(*this, check, topic, movement));
+  // An earlier process may have seen records wait here before they were deleted.
+  const bool is_overtaken = furthest >= 0 && furthest + 1 < log.log_start_offset && !is_abandoned;
+  has_kept_up = has_kept_up || (waiting == Waiting::nothing && !is_overtaken) ||
                 (movement.has_advanced && stable_end >= 0 && furthest >= stable_end);
   stable_end = log.last_stable_offset;
 
-  if (!was_reading || lag.verdict == client::LagVerdict::abandoned) return {};
-  return {movement.loss.records, movement.loss.is_sure && !topic.is_given_up};
+  if (!was_reading || is_abandoned) return {};
+  if (topic.is_given_up && stall.severity != StallSeverity::critical) movement.loss.is_sure = false;
+  return movement.loss;
 }
 
 const char* stall_cause_code(StallCause cause) {
