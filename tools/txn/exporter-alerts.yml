@@ -32,8 +32,8 @@ groups:
       # of Prometheus would resolve the alert.
       - alert: FencepostClusterProblem
         expr: |
-          min_over_time(fencepost_exporter_problem[5m]) == 1 and fencepost_exporter_problem and fencepost_exporter_problem offset 5m == 1
-          or max without (alertname, alertstate, severity) (ALERTS{alertname="FencepostClusterProblem"})
+          fencepost_exporter_problem == 1 and count_over_time((fencepost_exporter_problem == 1)[5m:30s]) >= 10
+          or on (job, instance, cause) max without (alertname, alertstate, severity) (ALERTS{alertname="FencepostClusterProblem"})
             and on (job, instance) up unless on (job, instance, cause) fencepost_exporter_problem == 0
         labels: {severity: critical}
         annotations:
