@@ -192,6 +192,18 @@ TEST_CASE("Markers and aborted records neither wait nor get lost", "[exporter]")
   CHECK(it.topic().lost_records == 0);
 }
 
+TEST_CASE("Records that are deleted in the middle of a check are lost", "[exporter]") {
+  LossLedger ledger;
+  client::PartitionLag lag;
+  lag.counts = {.readable = 50, .oldest_readable = client::DatedOffset{10}};
+  ledger.take_sample(-1, 10, 0, 0);
+  ledger.take_counts(10, lag, {0, 60, 60});
+  lag.counts = {.readable = 20, .removed = 30, .oldest_readable = client::DatedOffset{40}};
+  ledger.take_counts(10, lag, {0, 60, 60});
+  for (const std::int64_t now_ms : {1000, 2000}) ledger.take_sample(10, 10, 40, now_ms);
+  CHECK(ledger.give_up(10, 2000).records == 30);
+}
+
 TEST_CASE("A stall without a known cause pages, until the group advances", "[exporter]") {
   WatchedLog it{.verdict = client::LagVerdict::unknown};
   CHECK(it.after(11).empty());

@@ -108,7 +108,7 @@ void add_group_warnings(const GroupCheck& check, const GroupMemory& memory, std:
   const std::string labels = with_label("{}", "group", check.description.group);
   if (check.watch && check.watch->rebalances.is_rebalancing_repeatedly())
     warnings[with_label(labels, "cause", "rebalancing")] = 1;
-  // A commit shows that writes succeed. It counts for long enough to be scraped.
+  // A new offset or record shows that writes succeed. It counts long enough to be scraped.
   constexpr std::int64_t recent_commit_ms = 120'000;
   if (has_replicas_in(check, client::ReplicaState::unknown) &&
       std::ranges::none_of(memory.topics, [now_ms](const auto& it) {

@@ -54,6 +54,8 @@ void observe_topic(const GroupCheck& check, TopicLags lags, const Uuid& id, cons
     PartitionMemory& partition = entry->second;
     if (is_new) partition.owes_offset = is_known && !standing.is_given_up;
     const std::int64_t furthest = partition.furthest;
+    if (it.bounds && it.bounds->last_stable_offset > partition.stable_end)
+      topic.advanced_ms = time.now_ms;
     // By then, a stall that is older than this memory has become a finding again.
     if (topic.watched_since_ms >= 0 && it.bounds &&
         partition.stall.seen_ms - topic.watched_since_ms >= 2 * time.stalled_after_ms)

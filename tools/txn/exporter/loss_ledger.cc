@@ -97,6 +97,13 @@ void LossLedger::take_counts(std::int64_t furthest, const client::PartitionLag& 
   if (lag.read_failure || std::max(furthest, settled_) < bounds.log_start_offset) return;
   content_.is_known = true;
   const client::LagCounts& counts = lag.counts;
+  // A known record may have been deleted after the log start was fetched. If compaction removed it
+  // instead, the log start stays, and the next check gets past this.
+  if (content_.next_record >= std::max(furthest, settled_) && counts.removed > 0 &&
+      (!counts.oldest_readable || counts.oldest_readable->offset > content_.next_record)) {
+    content_.next_record = -1;
+    return;
+  }
   if (counts.readable == 0 && !counts.is_estimate) settled_ = std::max(settled_, end);
   if (!counts.oldest_readable) return;
   const std::int64_t next = counts.oldest_readable->offset;

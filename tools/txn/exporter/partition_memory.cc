@@ -155,6 +155,11 @@ RecordLoss PartitionMemory::observe(const GroupCheck& check, const client::Parti
                            log.last_stable_offset > std::max(stable_end, log.log_start_offset) &&
                            (waiting == before || stall.severity == StallSeverity::none);
   if (waiting == Waiting::nothing || is_released) stall = {};
+  // What looked like a replay was the beginning of a loop, and needs no further check to recover.
+  if (rewinds > intended_rewinds_max && stall.since_ms >= 0) {
+    stall.excused_ms = stall.since_ms;
+    stall.seen_ms = time.now_ms;
+  }
   if (waiting == Waiting::nothing)
     rewinds = 0;
   else
