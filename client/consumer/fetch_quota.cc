@@ -6,12 +6,12 @@ namespace fencepost::client {
 
 namespace {
 
-Task<protocol::FetchResponse> keep_fetch_body(Task<SharedBytes> exchange, int version,
+Task<protocol::FetchResponse> keep_fetch_body(Task<SharedBytes> exchange, int api_version,
                                               SharedBytes* kept) {
   const Result<SharedBytes> body = co_await std::move(exchange);
   if (!body) co_return body.error();
   *kept = *body;
-  co_return protocol::Codec<protocol::FetchResponse>::decode(*body, version);
+  co_return protocol::Codec<protocol::FetchResponse>::decode(*body, api_version);
 }
 
 }  // namespace
