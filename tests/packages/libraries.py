@@ -24,6 +24,8 @@ def cmake_builds(prefix):
     shutil.copytree(ROOT / "tests/packages/consumer", "project")
     for example in [ROOT / "fencing/example/service.cc", *ROOT.glob("client/example/*.cc")]:
         shutil.copy(example, "project")
+    source = Path("project/simulated_fold.cc")  # gets both forms of include
+    source.write_text("#include <fencepost/client/producer.h>\n" + source.read_text())
     run("cmake", "-G", "Ninja", "-S", "project", "-B", "out", f"-DCMAKE_PREFIX_PATH={prefix}")
     run("cmake", "--build", "out", "-j", "1")
     assert run("out/simulated_fold") == "3 runs passed\n"

@@ -1,5 +1,4 @@
 // A user's test of their own fold, built against the installed simulation library.
-#include <fencepost/client/producer.h>
 #include <tools/simulation/simulation.h>
 
 #include <iostream>
