@@ -269,8 +269,8 @@ protocol::FetchRequest LeaderFetch::make_request(int version, Duration wait,
   if (version < fetch_first_with_epoch_read)
     for (auto& topic : request.topics)
       for (auto& partition : topic.partitions) partition.last_fetched_epoch = -1;
-  // Kafka answers at once if either is 0. Some other brokers read nothing without time to wait.
-  if (wait == Duration::zero()) {
+  // A broker answers at once if either is 0.
+  if (wait == Duration::zero() && needs_time_to_read_) {
     request.min_bytes = 0;
     request.max_wait_ms = static_cast<std::int32_t>(to_milliseconds(fetcher_.options.max_wait));
   }

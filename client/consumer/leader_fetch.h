@@ -128,6 +128,7 @@ class LeaderFetch {
   bool is_throttled_ = false;
   bool is_interrupted_ = false;
   bool has_lost_session_ = false;
+  bool needs_time_to_read_ = false;  // this broker has returned nothing to a full Fetch
 };
 
 }  // namespace fencepost::client

@@ -59,6 +59,12 @@ bool LeaderFetch::take(const FetchResponse& response, bool is_overdraft) {
   const std::size_t adapted = is_throttled_ ? quota_bytes_max_ / 4 : quota_bytes_max_ / 2 * 3;
   quota_bytes_max_ = std::min(configured, std::max(adapted, quota_bytes_min));
   if (is_throttled_) return false;
+  // Some brokers take max_wait_ms as their time for reading, and return nothing if it is 0.
+  if (response.responses.empty() && !session_.was_incremental() &&
+      !std::exchange(needs_time_to_read_, true)) {
+    session_.lose();
+    return true;
+  }
   ++round_;
   turns_.of_caught_up = ++fetcher_.last_turn;
   turns_.served_bytes = 0;
