@@ -41,6 +41,14 @@ bool is_excluded_by(const fencing::Shape& record, const Version& version) {
                              [&](const auto& it) { return record.find(it.name) == nullptr; });
 }
 
+// An instance that missed this would send keys to their old partitions.
+bool grows_topic_between_stages(const fencing::Shape& before, const fencing::Shape& after) {
+  return std::ranges::any_of(before.stages, [&after](const fencing::StageShape& it) {
+    const fencing::StageShape* const next = after.find(it.name);
+    return it.is_later() && next != nullptr && next->partitions > it.partitions;
+  });
+}
+
 bool has_audits(const minibroker::Cluster& cluster) {
   LogHistory results({priced_topic, 0});
   while (results.update(cluster)) continue;
@@ -132,7 +140,7 @@ WireTap Instances::tap_of(Slot& slot) {
         client::first_error(response_in<protocol::TxnOffsetCommitResponse>(request, response)) ==
             protocol::ErrorCode::none)
       context_.findings.violate(
-          "an instance works on after a deployment with other edges has replaced it");
+          "an instance works on after a deployment with other edges or partitions has replaced it");
   };
   return tap;
 }
@@ -158,8 +166,10 @@ void Instances::follow_record() {
       continue;
     }
     context_.trace(fmt::format("deployment {} is recorded: {}", fields[1], shape->text()));
+    const bool moves_keys = recorded_ && grows_topic_between_stages(*recorded_, *shape);
     recorded_ = shape;
-    for (Slot& it : slots_) it.is_replaced |= it.runs_stages && is_excluded_by(*shape, *it.version);
+    for (Slot& it : slots_)
+      it.is_replaced |= it.runs_stages && (moves_keys || is_excluded_by(*shape, *it.version));
     if (target_->before == nullptr) continue;
     if (is_excluded_by(*shape, *target_)) {
       if (std::exchange(target_->has_started, false))
