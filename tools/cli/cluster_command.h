@@ -23,6 +23,9 @@ class App;
 
 namespace fencepost::tools {
 
+// Signals within this time count as one. `timeout` signals its child, and then that child's group.
+inline constexpr Duration same_signal_time = milliseconds(100);
+
 struct ClusterOptions {
   std::string bootstrap;  // empty: bootstrap.servers of the settings
   std::string timeout;    // of one request; empty: request.timeout.ms, 30 s unless it is set
@@ -78,8 +81,9 @@ class ClusterCommand {
     run_until([&result] { return result.has_value(); });
     if (result.has_value()) return result;
     is_interrupted_ = false;
-    listen_for_signals();
     on_interrupt();
+    wait_until([&result] { return result.has_value(); }, same_signal_time);
+    listen_for_signals();
     run_until([&result] { return result.has_value(); });
     return result;
   }

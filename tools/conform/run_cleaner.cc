@@ -1,8 +1,9 @@
 #include "tools/conform/run_cleaner.h"
 
+#include <atomic>
+#include <chrono>
 #include <csignal>
 
-#include <atomic>
 #include "tools/scenario/guest/guest_command.h"
 
 namespace fencepost::tools {
@@ -10,11 +11,18 @@ namespace fencepost::tools {
 namespace {
 
 std::atomic<int> deferred_signal = 0;
+std::atomic<std::chrono::steady_clock::time_point> deferred_at;
 
+// A second Ctrl-C ends the process. A lost terminal or pipe repeats its signal by itself.
 void defer_signal(int number) {
-  deferred_signal = number;
-  // A second Ctrl-C ends the process. A lost terminal or pipe repeats its signal by itself.
-  std::signal(number, number == SIGHUP || number == SIGPIPE ? SIG_IGN : SIG_DFL);
+  const auto now = std::chrono::steady_clock::now();
+  if (deferred_signal != number) {
+    deferred_at = now;
+    deferred_signal = number;
+  } else if (number != SIGHUP && number != SIGPIPE && now > deferred_at.load() + same_signal_time) {
+    std::signal(number, SIG_DFL);
+    std::raise(number);
+  }
 }
 
 }  // namespace
