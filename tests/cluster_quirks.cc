@@ -12,6 +12,7 @@
 #include "protocol/frames.h"
 #include "protocol/messages/api_versions.h"
 #include "protocol/messages/create_topics.h"
+#include "protocol/messages/delete_records.h"
 #include "protocol/messages/delete_topics.h"
 #include "protocol/messages/end_txn.h"
 #include "protocol/messages/fetch.h"
@@ -30,6 +31,7 @@ using protocol::ErrorCode;
 struct QuirkState {
   Random random;
   std::map<int, int> connections = {};  // by broker
+  int truncations = 0;
 };
 
 void forgive(ErrorCode& code) {
@@ -63,6 +65,7 @@ class QuirkyChannel : public client::Channel {
     if (key == ApiKey::fetch && quirks_.withheld_percent > 0) throttle();
     if (quirks_.lax_brokers.contains(broker_) && quirks_.lax_brokers.at(broker_) == key)
       hide_rejections(key);
+    if (key == ApiKey::delete_records && quirks_.delays_truncation) delay_truncation();
     if (key == ApiKey::create_topics) frame = filter_creations();
     if (key == ApiKey::delete_topics && !is_controller()) frame = refuse_deletions();
     if (key == ApiKey::create_topics || key == ApiKey::delete_topics ||
@@ -73,6 +76,7 @@ class QuirkyChannel : public client::Channel {
 
   client::Task<SharedBytes> receive() override {
     Result<SharedBytes> frame = co_await channel_->receive();
+    if (world_.clock().now() < silent_until_) co_await world_.clock().sleep_until(silent_until_);
     if (frame.ok())
       if (const auto edit = edits_.extract(protocol::Reader(*frame).int32()))
         *frame = edit.mapped()(*frame).flatten();
@@ -138,6 +142,16 @@ class QuirkyChannel : public client::Channel {
   void withhold_records() {
     if (decoded<protocol::FetchRequest>().max_wait_ms > 0) return;
     edit_response<protocol::FetchResponse>([](auto& response) { response.responses.clear(); });
+  }
+
+  void delay_truncation() {
+    if (state_.truncations++ % 2 != 0) return;
+    const std::int32_t timeout_ms = decoded<protocol::DeleteRecordsRequest>().timeout_ms;
+    silent_until_ = world_.clock().now() + milliseconds(timeout_ms + 1);
+    edit_response<protocol::DeleteRecordsResponse>([](auto& response) {
+      for (auto& topic : response.topics)
+        for (auto& it : topic.partitions) it.error_code = ErrorCode::request_timed_out;
+    });
   }
 
   void throttle() {
@@ -270,6 +284,7 @@ class QuirkyChannel : public client::Channel {
   const ClusterQuirks& quirks_;
   QuirkState& state_;
   int broker_;
+  Instant silent_until_{};
   bool is_counted_ = true;
   std::unique_ptr<client::Channel> channel_;
   protocol::RequestHeader header_;  // of the request that is being sent

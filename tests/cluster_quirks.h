@@ -31,6 +31,8 @@ struct ClusterQuirks {
   // These brokers report success where they have rejected a Produce, EndTxn or TxnOffsetCommit.
   std::map<int, protocol::ApiKey> lax_brokers = {};
   std::optional<int> connections_max = {};  // to each broker
+  // Every other DeleteRecords takes effect, but waits for the followers until its timeout.
+  bool delays_truncation = false;
 };
 
 // `world` must be simulated. A copy of the result has the same brokers without the quirks.

@@ -95,6 +95,7 @@ struct ClusterDraw {
         chance(3))
       cluster.down_broker = one_of({1, 2, 3});
     quirks.places_at_random = quirks.refuses_assignments || cluster.down_broker || chance(2);
+    quirks.delays_truncation = chance(3);
   }
 
   void draw_acls() {
@@ -181,6 +182,7 @@ std::string to_string(const DrawnCluster& cluster) {
     text += fmt::format(", at most {} partitions", *quirks.policy_partitions);
   if (quirks.connections_max)
     text += fmt::format(", at most {} connections", *quirks.connections_max);
+  if (quirks.delays_truncation) text += ", DeleteRecords times out";
   if (quirks.refuses_assignments) text += ", no replica assignments";
   if (cluster.down_broker) text += fmt::format(", broker {} down", *cluster.down_broker);
   return text;

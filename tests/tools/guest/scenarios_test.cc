@@ -260,6 +260,21 @@ TEST_CASE("A quota or limit that stops a guarantee does not break it", "[guest][
   CHECK(contains(reason({.connections_max = 6}, "16-takeover"), "refused connections"));
 }
 
+TEST_CASE("A deletion of records that times out at the leader is retried", "[guest][shared]") {
+  CHECK(guarantee_on({{}, {.delays_truncation = true}}, "29-deleted-records").standing ==
+        scenario::Standing::holds);
+}
+
+TEST_CASE("A Processor reads from a broker that needs time to read", "[guest][shared]") {
+  const GuestRun run = run_as_guest({{}, {.needs_fetch_wait = true}},
+                                    scenario::from_file("scenarios/02-two-owners.yaml"));
+  REQUIRE(run.variants.size() == 3);
+  for (const scenario::VariantResult& it : run.variants) {
+    CHECK(it.skipped.empty());
+    CHECK_FALSE(it.has_failed());
+  }
+}
+
 TEST_CASE("While a zone is down, only a topic with too few replicas is skipped",
           "[guest][shared]") {
   DrawnCluster cluster = replicated_cluster("4.4");

@@ -151,7 +151,9 @@ asio::awaitable<void> create_topics(StepRun& run) {
 asio::awaitable<void> delete_records(StepRun& run) {
   const TopicPartition partition = run.naming->real(run.arguments().partitions("of").front());
   DeleteRecordsRequest request;
-  request.timeout_ms = 30000;
+  // The leader waits this long for its followers. On a real cluster that must end before the
+  // client's own timeout, because only REQUEST_TIMED_OUT is retried.
+  request.timeout_ms = run.offer != nullptr ? 5000 : 30000;
   auto& topic = request.topics.emplace_back();
   topic.name = partition.topic;
   auto& one = topic.partitions.emplace_back();
