@@ -53,8 +53,24 @@ public class ErrorReactions {
     }
   }
 
-  static String react(KafkaProducer<String, String> producer, String id, boolean commits) {
+  // After an abortable error, the sender thread resets the producer. The next call must not overtake that.
+  static void awaitReset(KafkaProducer<String, String> producer) throws Exception {
+    var field = KafkaProducer.class.getDeclaredField("transactionManager");
+    var hasAbortableError = field.getType().getDeclaredMethod("hasAbortableError");
+    field.setAccessible(true);
+    hasAbortableError.setAccessible(true);
+    Object manager = field.get(producer);
+    for (int i = 0; i < 500; i++) {
+      synchronized (manager) {
+        if (!(boolean) hasAbortableError.invoke(manager)) return;
+      }
+      Thread.sleep(10);
+    }
+  }
+
+  static String react(KafkaProducer<String, String> producer, String id, boolean commits) throws Exception {
     boolean isInitialized = succeeds(producer::initTransactions);
+    if (!isInitialized) awaitReset(producer);
     if (isInitialized && succeeds(() -> transact(producer, id, commits))) return "retries";
     boolean isRepaired = succeeds(isInitialized ? producer::abortTransaction : producer::initTransactions);
     return isRepaired && succeeds(() -> transact(producer, id, true)) ? "aborts" : "ends";
