@@ -182,8 +182,10 @@ def case_file_behind_log():
 
 def long_files_with_records():
     options = "--json --only 'slow-kill*File*' --skip '*@2'"
-    for traits, code, cause in ("early", 1, "effect-missing"), ("early gzip", 1, "effect-missing"), ("", 0, "passed"), ("names", 3, "not_reached"):
+    for traits, code, cause in ("early", 1, "effect-missing"), ("", 0, "passed"), ("names", 3, "not_reached"):
         assert causes(json.loads(archiver(traits, options, code))) == [cause], traits
+    # Nothing shows that the compressed file has the rows, so the log is stalled too.
+    assert causes(json.loads(archiver("early gzip", options, 1))) == ["passed", "effect-missing"]
 
 
 def long_refused_ptrace():

@@ -63,7 +63,8 @@ TEST_CASE("a sink gets file stalls unless its records go only to a dependency", 
   it.profile.files.count = 1;
   CHECK(it.plan("*File*").empty());
   it.profile.files.with_records = 2;
-  CHECK(it.plan("slow*File*@2") == "slow-kill:before:File@2 slow-kill:before:File/2@2");
+  CHECK(it.plan("slow*File*@2") ==
+        "slow-kill:before:File@2 slow-kill:before:File/1@2 slow-kill:before:File/2@2");
   it.profile.files.with_records = 0;
   it.profile.carriers.clear();
   CHECK(it.plan("*File") == "slow-kill:before:File");
@@ -78,9 +79,12 @@ TEST_CASE("whatever a sink logs, a trial stalls its first and its second write o
   const Provenance provenance(input);
   Random random(1);
   for (int round = 0; round < 200; ++round) {
-    const auto format = random.below(4);  // text with ids, binary, totals, or encoded text
+    // Text with ids, a page of a database, totals, encoded text, or a compressed block.
+    const auto format = random.below(5);
     const bool logs_ids = random.below(2) == 0;
     const bool has_file_per_record = random.below(2) == 0;
+    const bool rewrites_status = random.below(2) == 0;
+    const bool has_index = random.below(3) == 0;
     std::vector<tools::FileWrite> writes;
     std::vector<std::size_t> data_writes;
     for (const TopicRecord& record : input) {
@@ -88,17 +92,18 @@ TEST_CASE("whatever a sink logs, a trial stalls its first and its second write o
       for (auto lines = random.below(4); lines > 0; --lines)
         writes.push_back({"log" + std::to_string(random.below(2)), false,
                           logs_ids ? "got " + id : "\x1b[32m3 records\n"});
+      if (rewrites_status)
+        writes.insert(writes.end(), 2, {"status", true, logs_ids ? "at " + id : "busy"});
       data_writes.push_back(writes.size());
-      writes.push_back({has_file_per_record ? id : "data", has_file_per_record,
-                        format == 0   ? id
-                        : format == 1 ? "\x1f\x8b\x08"
-                                      : "shop 7"});
+      const std::vector<std::string> data{id, "\x01" + id, "shop 7", "c2FsZQ==", "\x1f\x8b\x08"};
+      writes.push_back({has_file_per_record ? id : "data", has_file_per_record, data[format]});
+      if (has_index) writes.push_back({"index", false, "\x01\x02"});
     }
     FileWrites learner(provenance);
     for (const tools::FileWrite& it : writes) learner.note(it);
     const WrittenFiles known =
         learner.learn(format == 2 ? RecordList{{{}, {{}, "shop 7"}}} : input);
-    if (!logs_ids && format < 2) REQUIRE(known.with_records == 1);
+    if (!logs_ids && format < 2) REQUIRE(known.with_records == (has_index ? 2 : 1));
     for (const std::size_t index : {0UL, 1UL}) {
       std::set<std::size_t> stalled;
       for (Point point{.occurrence = static_cast<int>(index) + 1};
@@ -111,6 +116,27 @@ TEST_CASE("whatever a sink logs, a trial stalls its first and its second write o
       REQUIRE(stalled.contains(data_writes[index]));
     }
   }
+}
+
+TEST_CASE("a point without the number of a file counts the writes to all files", "[check]") {
+  const RecordList input = ten_sales();
+  const Provenance provenance(input);
+  FileWrites trial(provenance);
+  const Point point = parse_faults("slow-kill:before:File@2").value()[0].point.value_or(Point());
+  CHECK_FALSE(trial.is_at(point, {"log", false, "got sale-40000"}, {}));
+  CHECK(trial.is_at(point, {"data", false, "sale-40000"}, {}));
+}
+
+TEST_CASE("a poison does not replace the refusal of all writes", "[check]") {
+  const Options options{.inputs = {{"in", 1, 1}}, .outputs = {"out"}, .is_quick = true};
+  Profile profile;
+  profile.api_versions[protocol::ApiKey::produce] = 9;
+  profile.written_topics = profile.plainly_written_topics = {"out"};
+  profile.carriers = {{"Produce", 5}, {"Produce/out", 5}};
+  for (const std::string action : {"poison", "refuse"})
+    CHECK(std::ranges::count(
+              plan_trials(options, profile),
+              parse_faults(action + "=UNKNOWN_SERVER_ERROR:before:Produce").value()) == 1);
 }
 
 TEST_CASE("an HTTP request is partial until its last chunk, unless it waits to be asked",

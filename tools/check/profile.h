@@ -28,6 +28,7 @@ struct WrittenFiles {
   int with_records = 0;          // those that may carry records
   bool are_ids_telling = false;  // text without the id of a record carries none
   std::string refusal;  // the error with which the system refuses ptrace; empty if it does not
+  std::set<std::string> rewritten = {};  // the names of files that start empty again and again
 };
 
 struct Profile {

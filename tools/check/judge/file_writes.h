@@ -25,19 +25,23 @@ class FileWrites {
 
  private:
   // All files that start empty share a number, because a program may create one for each batch.
+  // A file that is rewritten has its own.
   struct Numbering {
     std::map<std::string, int> numbers;
     int count = 0;
     int of_new_files = 0;
 
-    int number_of(const tools::FileWrite& write);
+    int number_of(const tools::FileWrite& write, const WrittenFiles& known);
   };
 
   const Provenance& input_;
-  Numbering all_;
-  Numbering with_records_;
+  // Of a fault-free run. The writes lack their data.
+  std::vector<tools::FileWrite> all_;
+  std::vector<tools::FileWrite> with_records_;
   std::set<std::string> lines_with_ids_;
-  bool has_binary_write_ = false;
+  bool has_binary_id_ = false;
+  // Of a trial.
+  Numbering numbering_;
   int writes_at_point_ = 0;
 };
 

@@ -70,8 +70,9 @@ Result<Point> parse_point(std::string text) {
     point.topic = detail;
   } else if (target == file_target) {
     point.dependency = target;
-    point.file = detail.empty() ? 1 : parse_number<int>(detail).value_or(0);
-    if (point.file < 1) return invalid_argument("files have numbers from 1, as in File/2");
+    point.file = parse_number<int>(detail).value_or(0);
+    if (!detail.empty() && point.file < 1)
+      return invalid_argument("files have numbers from 1, as in File/2");
   } else {
     point.dependency = target;
     point.exchange = detail;
@@ -81,8 +82,8 @@ Result<Point> parse_point(std::string text) {
 
 std::string describe_exchange(Action action, const Point& point) {
   if (point.dependency == file_target)
-    return fmt::format(" before its write number {} to file number {}", point.occurrence,
-                       point.file);
+    return fmt::format(" before its write number {} to {}", point.occurrence,
+                       point.file == 0 ? "a file" : fmt::format("file number {}", point.file));
   const bool is_before = point.phase == Phase::before;
   std::string text =
       fmt::format(" {} {} {} {}", phase_name(point.phase), point.dependency,
@@ -265,7 +266,7 @@ std::string name_of(const Point& point) {
       point.dependency.empty() ? std::string(to_string(point.api)) : point.dependency;
   if (!point.topic.empty()) name += "/" + point.topic;
   if (!point.exchange.empty()) name += "/" + point.exchange;
-  if (point.file > 1) name += "/" + std::to_string(point.file);
+  if (point.file > 0) name += "/" + std::to_string(point.file);
   return point.occurrence > 1 ? fmt::format("{}@{}", name, point.occurrence) : name;
 }
 

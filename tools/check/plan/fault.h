@@ -27,8 +27,8 @@ struct Point {
   // If set, the point is an exchange with that dependency. It counts as a write, so `api` stays.
   std::string dependency = {};
   std::string exchange = {};  // empty: any
-  int file =
-      1;  // at file_target: which of the files with records, in the order of their first writes
+  // At file_target: which of the files with records, in the order of their first writes; 0: any.
+  int file = 0;
   bool operator==(const Point&) const = default;
 };
 

@@ -139,11 +139,9 @@ class Planner {
         add_here(fault);
     if (!matters) return;
     // The client retries NOT_ENOUGH_REPLICAS by itself. The others go to the application, which may
-    // stop at one and retry the other. A poison lasts just as long, with the second error.
+    // stop at one and retry the other.
     add_here("refuse=TOPIC_AUTHORIZATION_FAILED:before");
-    const bool has_poison = options_.is_output(topic) && records_per_write(point, profile_) > 0;
-    if (!options_.is_quick || !has_poison || !options_.only.empty() || !options_.skip.empty())
-      add_here("refuse=UNKNOWN_SERVER_ERROR:before");
+    add_here("refuse=UNKNOWN_SERVER_ERROR:before");
     const std::string burst = options_.is_source() || !revealing_.empty() ? "" : "burst+";
     add_here(burst + "refuse=NOT_ENOUGH_REPLICAS:before");
     add_here("kill:before");

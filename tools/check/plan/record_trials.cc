@@ -6,11 +6,14 @@ namespace fencepost::check {
 
 namespace {
 
+// The first write to the first file is the first write to any.
 std::vector<Faults> stalls_at_files(int count) {
-  std::vector<Faults> trials;
-  for (int file = 1; file <= std::min(count, stalled_files_max); ++file)
-    for (const Faults& it : stall_trials({.dependency = file_target, .file = file}))
-      trials.push_back(it);
+  if (count == 0) return {};
+  std::vector<Faults> trials = stall_trials({.dependency = file_target});
+  for (int file = 1; count > 1 && file <= std::min(count, stalled_files_max); ++file) {
+    const std::vector<Faults> own = stall_trials({.dependency = file_target, .file = file});
+    trials.insert(trials.end(), own.begin() + (file == 1 ? 1 : 0), own.end());
+  }
   return trials;
 }
 
