@@ -5,6 +5,7 @@ usage: group_lag.py FENCEPOST [KAFKA_VERSION]
 With a version, the broker is a real one on PORT (default 21500) and the next port.
 """
 import contextlib
+import copy
 import json
 import os
 import socket
@@ -217,6 +218,16 @@ def a_partition_that_a_stable_group_leaves_out_is_stuck(broker):
     broker.leave("grown", member)
 
 
+def a_future_timestamp_does_not_hide_such_a_partition(broker):
+    broker.create("ahead")
+    member = broker.join("ahead", "ahead", is_assigned=False)
+    writer = copy.copy(broker)
+    writer.now_ms = lambda: broker.now_ms() + 1_800_000
+    writer.produce("ahead")
+    assert broker.probe("ahead", None, "--watch=1s", code=1)["trend"] == "stuck"
+    broker.leave("ahead", member)
+
+
 def too_few_replicas_stop_a_group_only_before_kafka_3_7(broker):
     for version, is_stopped in [("3.6", True), ("3.7", False)]:
         with ClusterProcess(broker.fencepost, f"--as-version={version}") as cluster:
@@ -224,7 +235,10 @@ def too_few_replicas_stop_a_group_only_before_kafka_3_7(broker):
             other.create("few", {"min.insync.replicas": 2})
             # The group can still read this topic, although producers with acks=all fail.
             assert ("under min ISR" in other.probe("few", 0).get("replicas", "")) == is_stopped
+            assert "under_min_isr" not in other.run("probe --group=few --prometheus").stdout
             other.configure("__consumer_offsets", "min.insync.replicas", 2)
+            metrics = other.run("probe --group=few --prometheus", code=None).stdout
+            assert ("under_min_isr" in metrics) == is_stopped, metrics
             verdict = other.probe("few", code=int(is_stopped))["verdict"]
             assert verdict == ("waiting_for_replicas" if is_stopped else "caught_up"), verdict
 
@@ -464,6 +478,7 @@ CASES = [
     a_two_phase_sink_is_not_offered_for_an_abort,
     each_partition_has_its_owner_and_its_age,
     a_partition_that_a_stable_group_leaves_out_is_stuck,
+    a_future_timestamp_does_not_hide_such_a_partition,
     too_few_replicas_stop_a_group_only_before_kafka_3_7,
     a_subscription_to_a_missing_topic_is_named,
     all_groups_are_listed_worst_first,

@@ -28,10 +28,6 @@ struct CheckedGroup {
   [[nodiscard]] bool can_be_measured() const { return !failure; }
 };
 
-bool is_gone(const client::GroupDescription& group) {
-  return group.error_code == protocol::ErrorCode::group_id_not_found || group.state == "Dead";
-}
-
 // Returns the number of requests. A sweep drops the groups that were deleted meanwhile.
 asio::awaitable<std::size_t> describe_all_again(client::ClusterClient& cluster,
                                                 const GroupCheckOptions* options,
@@ -227,9 +223,11 @@ GroupWatch watch_of(const GroupCheck& check, const client::RebalanceCounter& reb
     if (!is_settled || it.committed_offset || it.verdict != client::LagVerdict::no_member ||
         !it.oldest_unread)
       continue;
+    // A timestamp far in the future is no sign of a new record either.
+    const std::int64_t span_ms = to_milliseconds(duration);
     const std::int64_t since_ms =
-        std::clamp(it.oldest_unread->timestamp_ms, now_ms - to_milliseconds(duration), now_ms);
-    const Duration waited = milliseconds(now_ms - since_ms);
+        std::clamp(it.oldest_unread->timestamp_ms, now_ms - span_ms, now_ms + span_ms);
+    const Duration waited = std::chrono::abs(milliseconds(now_ms - since_ms));
     if (2 * waited >= duration) watch.trends[it.partition] = {client::Trend::stuck, {}, waited};
   }
   return watch;
@@ -298,9 +296,19 @@ void drop_filtered_groups(const GroupCheckOptions& options, GroupChecks& checks)
 
 }  // namespace
 
+bool is_gone(const client::GroupDescription& group) {
+  return group.error_code == protocol::ErrorCode::group_id_not_found || group.state == "Dead";
+}
+
 const client::MemberDescription* GroupCheck::owner_of(const TopicPartition& partition) const {
   if (owners.count(partition) != 1) return nullptr;
   return &description.members[owners.find(partition)->second];
+}
+
+bool GroupCheck::may_be_intended(const client::PartitionReplicas& log) const {
+  return log.has_too_few_replicas && log.missing().empty() &&
+         std::ranges::none_of(missing_replicas,
+                              [&log](const auto& it) { return it.second == log.partition; });
 }
 
 std::optional<client::LagTrend> GroupCheck::trend_of(const TopicPartition& partition) const {

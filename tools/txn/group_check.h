@@ -42,6 +42,8 @@ struct GroupCheck {
 
   // Null if the partition has no known owner, or several, as in a share group.
   [[nodiscard]] const client::MemberDescription* owner_of(const TopicPartition& partition) const;
+  // Whether one of `replicas` has all its replicas, but too few for acks=all, and holds nothing up.
+  [[nodiscard]] bool may_be_intended(const client::PartitionReplicas& log) const;
   // Empty without --watch.
   [[nodiscard]] std::optional<client::LagTrend> trend_of(const TopicPartition& partition) const;
 };
@@ -74,5 +76,8 @@ struct GroupCheckOptions {
 // reached. `checks` is then incomplete.
 client::Task<void> check_groups(client::ClusterClient& cluster, const GroupCheckOptions* options,
                                 GroupChecks* checks);
+
+// Whether the coordinator has answered that there is no such group.
+bool is_gone(const client::GroupDescription& group);
 
 }  // namespace fencepost::tools::txn

@@ -200,6 +200,7 @@ void add_group_gauges(const GroupCheck& check, LagGauges& gauges) {
   const char* verdict = verdict_words(summarize_group(check).verdict).code;
   gauges["group_verdict"][group + ",verdict=" + prometheus::label_value(verdict) + "}"] = 1;
   for (const client::PartitionReplicas& it : check.replicas) {
+    if (check.may_be_intended(it)) continue;
     const std::string more = ",group=" + prometheus::label_value(check.description.group) +
                              ",state=" + prometheus::label_value(replica_state_code(it.state()));
     gauges["group_missing_replicas"][prometheus::partition_labels(it.partition, more)] =

@@ -26,7 +26,8 @@ struct WatchedLog {
   [[nodiscard]] client::PartitionLag lag_of(int index) const {
     client::CommittedOffsets offsets;
     if (committed >= 0) offsets.offsets[{"t", index}] = committed;
-    client::PartitionLag lag = client::bounded_lag({"t", index}, {start, end(), end()}, offsets);
+    client::PartitionLag lag =
+        client::bounded_lag({"t", index}, {start, open_from.value_or(end()), end()}, offsets);
     lag.verdict = verdict;
     if (is_offline) lag.bounds.reset();
     if (!may_read && lag.lag > 0) lag.read_failure = client::read_limit_reached();
@@ -52,6 +53,11 @@ struct WatchedLog {
       for (int index = 0; index < partitions; ++index) {
         it.lag.partitions.push_back(lag_of(index));
         it.points[{"t", index}] = points;
+      }
+      if (is_deleted) {
+        it.description.state = "Dead";
+        it.lag.partitions.clear();
+        it.lag.unlisted = Error{ErrorKind::refused, "there is no group g"};
       }
     }
     points.clear();
@@ -80,12 +86,14 @@ struct WatchedLog {
   std::string log = std::string(200, 'r');
   std::int64_t start = 0;
   std::int64_t committed = 100;
+  std::optional<std::int64_t> open_from = {};  // of a transaction
   client::LagVerdict verdict = client::LagVerdict::behind;
   int partitions = 1;
   bool has_members = true;
   bool may_read = true;
   bool is_offline = false;
   bool is_listed = true;
+  bool is_deleted = false;  // but named by --group
   std::vector<Error> gaps = {};
   Instant now{std::chrono::hours(1000)};
   std::vector<client::OffsetPoint> points = {};
@@ -285,6 +293,41 @@ TEST_CASE("A log that was emptied before the first check is no evidence of progr
 TEST_CASE("A single offset that cannot be read is a warning", "[exporter]") {
   CHECK(WatchedLog{.committed = 199, .may_read = false}.after(30) == "unchecked_lag warns");
   CHECK(WatchedLog{.committed = 150, .may_read = false}.after(30) == "stuck pages");
+}
+
+TEST_CASE("A single offset after an open transaction is a warning", "[exporter]") {
+  CHECK(WatchedLog{.log = "xx-", .committed = 2, .open_from = 0}.after(30) ==
+        "unchecked_lag warns");
+  CHECK(WatchedLog{.log = "xr-", .committed = 1, .open_from = 0}.after(30) == "stuck pages");
+}
+
+TEST_CASE("A consumer that started at the end owes a commit only for a new record", "[exporter]") {
+  WatchedLog it{.committed = -1};
+  it.after(1);
+  it.topic().standing.has_offsets = true;  // on another partition
+  it.log += "--";
+  CHECK(it.after(30) == "no_committed_offset warns");
+  it.log += "r-";
+  CHECK(it.after(12) == "stuck pages");
+}
+
+TEST_CASE("Records that are deleted before their replay are a suspected loss", "[exporter]") {
+  WatchedLog it{.committed = 200};
+  it.after(1);
+  it.committed = 10;
+  it.after(1);
+  it.start = 200;
+  it.after(3);
+  CHECK(it.topic().recent_loss.suspected == 190);
+  CHECK(it.topic().lost_records == 0);
+}
+
+TEST_CASE("The deletion of the only watched group ends its stall", "[exporter]") {
+  WatchedLog it;
+  it.after(12);
+  it.is_deleted = true;
+  CHECK(it.after(2) == "stuck pages");
+  CHECK(it.after(1).empty());
 }
 
 TEST_CASE("After a truncation, lower offsets are progress", "[exporter]") {

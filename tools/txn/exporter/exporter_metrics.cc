@@ -100,7 +100,9 @@ void add_topic_progress(const std::string& labels, const TopicMemory& topic,
 using AffectedGroups = std::map<std::string, std::set<std::string>>;
 
 bool has_replicas_in(const GroupCheck& check, client::ReplicaState state) {
-  return std::ranges::count(check.replicas, state, &client::PartitionReplicas::state) > 0;
+  return std::ranges::any_of(check.replicas, [&](const client::PartitionReplicas& it) {
+    return it.state() == state && !check.may_be_intended(it);
+  });
 }
 
 void add_group_warnings(const GroupCheck& check, const GroupMemory& memory, std::int64_t now_ms,

@@ -105,7 +105,7 @@ void observe_group(const GroupCheck& check, const client::MetadataCache& metadat
     present.insert(name);
   }
   note_unknown_topic(check, time, group);
-  if (check.lag.unlisted) return;
+  if (check.lag.unlisted && !is_gone(check.description)) return;
   for (const client::PartitionProducers& it : check.lag.blocking.unchecked)
     present.insert(it.partition.topic);
   for (auto& entry : group.topics)

@@ -68,11 +68,22 @@ RecordLoss LossLedger::take_sample(std::int64_t furthest, std::int64_t committed
   RecordLoss loss;
   if (committed_offset > furthest)
     loss = take_advance(furthest, committed_offset, log_start_offset, now_ms);
+  // The group has gone back for these records. It may have skipped them the first time.
+  const std::int64_t missed_replay =
+      std::min(furthest, log_start_offset) - std::max(committed_offset, log_start_);
+  if (committed_offset >= 0 && missed_replay > 1) loss.suspected = missed_replay;
   // A sample fetches the offset before the log start, so only the next one proves their order.
   if (overtaken_to_ < 0 && std::max({furthest, committed_offset, settled_}) < log_start_)
     overtaken_to_ = log_start_;
   log_start_ = log_start_offset;
   return loss;
+}
+
+bool LossLedger::has_counted_same_records(const client::PartitionLag& lag) const {
+  const client::LagCounts& counts = lag.counts;
+  return !lag.read_failure && !counts.is_estimate && counts.oldest_readable &&
+         counts.oldest_readable->offset == content_.next_record &&
+         counts.readable == content_.records;
 }
 
 std::int64_t LossLedger::endangered(std::int64_t furthest) const {

@@ -33,6 +33,8 @@ class LossLedger {
   void take_counts(std::int64_t furthest, const client::PartitionLag& lag,
                    const client::LogBounds& bounds);
 
+  // Whether the unread records are those of the last take_counts().
+  [[nodiscard]] bool has_counted_same_records(const client::PartitionLag& lag) const;
   // The deleted records that the consumer may still have in its buffer.
   [[nodiscard]] std::int64_t endangered(std::int64_t furthest) const;
   // No record between the furthest position and this offset is left to read or to count.

@@ -53,7 +53,10 @@ Waiting what_waits(const PartitionMemory& memory, const client::PartitionLag& la
   if (offset < log.log_start_offset && memory.waiting == Waiting::records &&
       memory.stall.severity == StallSeverity::critical)
     return Waiting::records;
-  if (lag.is_beyond_transaction && lag.behind_transaction > 0) return Waiting::records;
+  // Offsets above the last stable one are not read, and a single one may be a marker.
+  if (lag.is_beyond_transaction && lag.behind_transaction > 0)
+    return lag.counts.readable + lag.behind_transaction > 1 ? Waiting::records
+                                                            : Waiting::unchecked_offsets;
   // Without an offset, the counts include what the group had read before its offset expired.
   const bool is_counted = !lag.read_failure && (lag.committed_offset || memory.furthest < 0);
   if (is_counted && lag.counts.readable > 0) return Waiting::records;
@@ -92,7 +95,8 @@ StallCause stall_cause(const PartitionMemory& memory, const GroupCheck& check,
 bool should_have_offset(const PartitionMemory& memory, const GroupCheck& check,
                         const client::PartitionLag& lag, const client::LogBounds& log) {
   const client::GroupReading reading = reading_of(check.description);
-  const bool has_grown = memory.stable_end >= 0 && log.last_stable_offset > memory.stable_end;
+  const bool has_grown = memory.stable_end >= 0 && log.last_stable_offset > memory.stable_end &&
+                         !memory.ledger.has_counted_same_records(lag);
   return lag.committed_offset ||
          (has_grown && reading != client::GroupReading::manual_assignment) ||
          (reading == client::GroupReading::subscription &&
@@ -142,10 +146,10 @@ RecordLoss PartitionMemory::observe(const GroupCheck& check, const client::Parti
   OffsetMovement movement = follow_offsets(points, time, *this);
   if (points.empty()) ledger.take_sample(furthest, -1, log.log_start_offset, time.now_ms);
   if (!movement.has_advanced) movement.loss.add(ledger.give_up(furthest, time.now_ms));
-  if (lag.committed_offset <= log.high_watermark) ledger.take_counts(furthest, lag, log);
   const bool is_abandoned = lag.verdict == client::LagVerdict::abandoned;
   const bool was_reading = owes_offset && topic.has_offsets;
   owes_offset = owes_offset || should_have_offset(*this, check, lag, log);
+  if (lag.committed_offset <= log.high_watermark) ledger.take_counts(furthest, lag, log);
 
   if (movement.has_advanced && stable_end >= 0) stall = {};
   const Waiting before = waiting;
