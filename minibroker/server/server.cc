@@ -52,8 +52,8 @@ class Server::Loop final : public ConnectionOwner {
         unauthenticated_bytes_max_(static_cast<std::size_t>(cluster.sasl_server_max_receive_size)),
         queued_request_bytes_max_(cluster.queued_max_request_bytes),
         idle_max_(cluster.connections_max_idle),
-        limits_(static_cast<std::size_t>(cluster.max_connections), cluster.max_connections_per_ip,
-                first_reserved_descriptor()),
+        unused_limits_(static_cast<std::size_t>(cluster.max_connections),
+                       cluster.max_connections_per_ip, first_reserved_descriptor()),
         clock_(clock),
         served_(cluster, std::move(started), storage, clock, settings_,
                 [this] { disconnect_all(); }) {
@@ -131,7 +131,8 @@ class Server::Loop final : public ConnectionOwner {
   std::size_t unauthenticated_bytes_max_;
   std::int64_t queued_request_bytes_max_;
   Duration idle_max_;
-  ConnectionLimits limits_;
+  const ConnectionLimits unused_limits_;
+  std::map<int, ConnectionLimits> limits_;  // each broker counts its own connections
   WallClock clock_;
   ServedCluster served_;
   Cluster& cluster_ = served_.cluster();
@@ -298,7 +299,8 @@ void Server::Loop::accepted(Door& door, tcp::socket socket) {
   origin.address = client.address().to_string();
   origin.protocol = door.protocol;
   origin.listener = door.name;
-  const std::string refusal = limits_.refusal_of(origin.address, socket.native_handle());
+  ConnectionLimits& limits = limits_.try_emplace(door.broker_id, unused_limits_).first->second;
+  const std::string refusal = limits.refusal_of(origin.address, socket.native_handle());
   if (!refusal.empty()) return log_.add({refusal, "refused a connection: " + refusal});
   const bool has_tls = security::uses_tls(door.protocol);
   const bool has_sasl = security::uses_sasl(door.protocol);
@@ -306,7 +308,7 @@ void Server::Loop::accepted(Door& door, tcp::socket socket) {
       has_sasl ? std::min(unauthenticated_bytes_max_, frame_bytes_max_) : frame_bytes_max_,
       has_sasl, has_tls ? &tls_.at(door.name) : nullptr};
   auto connection = std::make_shared<Connection>(std::move(socket), options, *this);
-  limits_.add(*connection, origin.address);
+  limits.add(*connection, origin.address);
   if (!has_tls) {
     introduce(connection, door.broker_id, std::move(origin));
   } else {
@@ -377,7 +379,7 @@ void Server::Loop::connection_ended(Connection& connection, std::string_view rea
   const std::string id = std::to_string(connection.id());
   const Notice notice{connection.cause(), "closed connection " + id + ": " + std::string(reason)};
   if (!reason.empty()) notice.cause.empty() ? log_.debug(notice.text) : log_.add(notice);
-  limits_.remove(connection);
+  for (auto& entry : limits_) entry.second.remove(connection);
   guests_.erase(&connection);
   paused_.erase(connection.id());
   cluster_.disconnect(connection.id());

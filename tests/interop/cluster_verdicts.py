@@ -88,6 +88,12 @@ def guarantees_share_a_limit_on_connections(fencepost):
         assert "8 hold," in Shell(fencepost, cluster.bootstrap).run("run --clean", *files).stdout
 
 
+def a_guarantee_fits_ten_connections_to_each_broker(fencepost):
+    with ClusterProcess(fencepost, "--brokers", "3", "-c", "max.connections.per.ip=10") as cluster:
+        *_, verdict, _ = Shell(fencepost, cluster.bootstrap).rows("run guarantees/01-commit --clean")
+        assert verdict["passed_on"] == [1, 2, 3], verdict
+
+
 def a_broker_that_stops_fails_the_guarantees(fencepost):
     with ControlledCluster(fencepost, "--brokers", "3") as cluster:
         command = [fencepost, "run", "guarantees", "--jobs=1", "--bootstrap", cluster.bootstrap]
@@ -164,6 +170,7 @@ CASES = [
     a_verdict_names_its_brokers,
     a_refused_guarantee_runs_again_alone,
     guarantees_share_a_limit_on_connections,
+    a_guarantee_fits_ten_connections_to_each_broker,
     a_broker_that_stops_fails_the_guarantees,
     torture_obeys_the_codec_and_the_topic_settings,
     torture_names_the_acl_of_old_brokers,
