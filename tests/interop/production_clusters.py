@@ -3,8 +3,8 @@
 
 usage: production_clusters.py FENCEPOST zookeeper|managed|uneven [CASE...]
 `zookeeper` is Kafka 3.6.2. `managed` is Kafka 4.4.0 with a topic policy, a mutation quota and
-prefixed ACLs. `uneven` is Kafka 4.4.0 whose broker 2 does not verify transactions.
-They use PORT (default 22300) and the next eight ports.
+prefixed ACLs. `uneven` is Kafka 4.4.0 whose broker 2 does not verify transactions, and whose
+broker 3 allows only short ones. They use PORT (default 22300) and the next eight ports.
 """
 
 import os
@@ -136,6 +136,7 @@ def start_managed(cluster):
 def start_uneven(cluster):
     cluster.start_brokers("start", lambda node: [
         *(it for it in managed_settings(node) if not it.startswith("create.topic.policy")),
+        *(["transaction.max.timeout.ms=20000"] if node == 3 else []),
         f"transaction.partition.verification.enable={str(node != 2).lower()}"])
     cluster.options.append(f"--bootstrap={cluster.owner.bootstrap}")
 

@@ -146,6 +146,7 @@ TEST_CASE("One lax broker is found and named, in each role", "[guest][brokers]")
     CHECK(verdict.standing == scenario::Standing::broken);
     CHECK(verdict.brokers.failed == std::set{lax});
     CHECK(verdict.brokers.passed == sound);
+    CHECK(contains(verdict.replay, " --broker " + std::to_string(lax)));
   }
 }
 

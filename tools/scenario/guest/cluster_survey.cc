@@ -256,9 +256,12 @@ struct ClusterSurvey {
     if (!offer.brokers.begin()->second.levels.contains(is_group ? "JoinGroup" : "EndTxn"))
       co_return;
     TimeoutSearch search{cluster, type, wishes.prefix + "survey"};
-    const auto& settings = offer.brokers.begin()->second.settings;
-    if (const auto shown = settings.find(transaction_limit_key); shown != settings.end())
-      search.known_max_ms = parse_number<std::int64_t>(shown->second);
+    for (const auto& entry : offer.brokers) {
+      const auto shown = entry.second.settings.find(transaction_limit_key);
+      if (shown == entry.second.settings.end()) continue;
+      if (const auto limit = parse_number<std::int64_t>(shown->second))
+        search.known_max_ms = std::min(search.known_max_ms.value_or(*limit), *limit);
+    }
     const auto& wanted = is_group ? wishes.session_timeouts : wishes.transaction_timeouts;
     TimeoutLimits& limits = is_group ? offer.session_timeout : offer.transaction_timeout;
     const Result<void> found = co_await search.find(wanted, limits);

@@ -7,12 +7,25 @@ namespace fencepost::scenario {
 
 namespace {
 
+std::string broker_option(const std::vector<int>& brokers) {
+  std::vector<std::string> ids;
+  ids.reserve(brokers.size());
+  for (const int id : brokers) ids.push_back(std::to_string(id));
+  return " --broker " + fencepost::join(ids, ",");
+}
+
+// If the cluster chooses the leaders, a round that was meant for a sound broker can fail too.
+void aim_replay_at_culprit(const std::vector<int>& planned, VariantResult& result) {
+  const std::string option = broker_option(planned);
+  const std::size_t at = result.replay.rfind(option);
+  if (at != std::string::npos && !result.brokers.failed.empty())
+    result.replay.replace(at, option.size(), broker_option({*result.brokers.failed.rbegin()}));
+}
+
 RunOptions round_options(RunOptions options, Round& round, int number) {
   options.round = &round;
   options.run_name += "-" + std::to_string(number);
-  std::vector<std::string> ids;
-  for (const int id : round.plan.next_brokers()) ids.push_back(std::to_string(id));
-  options.client_arguments += " --broker " + fencepost::join(ids, ",");
+  options.client_arguments += broker_option(round.plan.next_brokers());
   return options;
 }
 
@@ -23,6 +36,7 @@ bool run_in_rounds(const RunRequest& request, const RunOnce& run_once, Report& r
   const PlannedDuties planned = duties_in(request.scenario, request.variant);
   BrokerRounds plan(offer, tested_brokers(offer, request.options.brokers), planned.duties);
   Report chosen = report;
+  std::vector<int> chosen_brokers;
   // Of two rounds that are not checked, the one that fails the command is worse.
   std::pair worst(Standing::not_offered, false);
   bool is_reachable = true;
@@ -39,6 +53,7 @@ bool run_in_rounds(const RunRequest& request, const RunOnce& run_once, Report& r
     if (std::pair(standing, result.has_failed()) >= worst) {
       worst = {standing, result.has_failed()};
       chosen = std::move(draft);
+      chosen_brokers = plan.next_brokers();
       is_reachable = was_reached;
     }
     // A limit or a setting says nothing about a broker, and would stop the other rounds too.
@@ -60,6 +75,7 @@ bool run_in_rounds(const RunRequest& request, const RunOnce& run_once, Report& r
   result.duration = duration;
   result.brokers = plan.coverage();
   result.brokers.is_cut_short = is_cut_short;
+  aim_replay_at_culprit(chosen_brokers, result);
   if (planned.has_others)
     result.brokers.left_out.insert(
         "the choice of a broker for topics and ids that the steps create or share with a group");

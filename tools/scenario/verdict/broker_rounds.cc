@@ -162,7 +162,8 @@ std::string BrokerRounds::gap() const {
   return fmt::format("the cluster never made broker {} the {} of {}{}", it.broker,
                      it.role == BrokerRole::leader ? "leader" : "coordinator", subject_of(it),
                      it.role == BrokerRole::leader
-                         ? ", and does not follow replica assignments; --broker can leave it out"
+                         ? "; that broker may be cordoned, or the cluster does not follow replica "
+                           "assignments; --broker can leave it out"
                          : "; its coordinators may have moved during the run");
 }
 
