@@ -359,10 +359,17 @@ def long_outbox_behind_lock():
 
 
 def long_correct_services():
-    for report in service("", "--quick --hold 12s --ordered", 0), api_service("", "--quick --hold 12s --burst 100", 0):
+    # Without `gapless`, the relay can really reorder a backlog behind a poisoned record. See the next case.
+    for report in service("", "--quick --hold 12s --ordered --skip 'burst+poison*'", 0), api_service("", "--quick --hold 12s --burst 100", 0):
         for trial in (it for it in report["trials"] if it["name"].startswith("busy+")):
             assert trial["status"] == "passed" or "lower --jobs" in trial["missed"]["advice"], trial
     service("", "--only fail-leader:before:Produce", 0)
+
+
+def long_order_behind_poisoned_record():
+    only = "--only burst+poison=UNKNOWN_SERVER_ERROR:before:Produce+restart"
+    assert causes(service("", only, 0)) == causes(service("gapless", f"--ordered {only}", 0)) == ["passed"]
+    assert set(causes(service("late-reports", f"--ordered {only}", 1))) == {"reordered"}
 
 
 def long_dropped_buffer():
