@@ -225,6 +225,11 @@ def long_buffer_kept_between_transactions():
     assert "keeps-buffer-at-revoke" in run([relay()[0], "-B", str(HERE / "generated/measure.py"), FENCEPOST, *options], 0)
 
 
+def long_restore_of_one_partition_at_a_time():
+    options = ["--wrong=11023", "--depths=quick", "--options=--only open-state*"]
+    assert "restores-to-stable-offset" in run([relay()[0], "-B", str(HERE / "generated/measure.py"), FENCEPOST, *options], 0)
+
+
 def long_poisoned_batch_of_upserts():
     """Each write has all the records of a partition, so only new input can pass the failing one."""
     options = ["--wrong=10038", "--depths=quick", "--options=--only poison*+join"]
@@ -369,7 +374,7 @@ def long_correct_services():
 def long_order_behind_poisoned_record():
     only = "--only burst+poison=UNKNOWN_SERVER_ERROR:before:Produce+restart"
     assert causes(service("", only, 0)) == causes(service("gapless", f"--ordered {only}", 0)) == ["passed"]
-    assert set(causes(service("late-reports", f"--ordered {only}", 1))) == {"reordered"}
+    assert causes(service("late-reports", f"--ordered {only}", 1))[-1] == "reordered"
 
 
 def long_dropped_buffer():

@@ -40,9 +40,13 @@ bool acts::restore_behind_open_transaction(Strike& it) {
     return std::ranges::count(last, record.partition, &TopicRecord::partition) == 0;
   });
   const int exits = bed.supervisor().exit_count();
+  // A program may restore each partition only when it gets input for it.
+  const auto has_restored = [&] {
+    const std::size_t grown = count_grown(bed.ledger(), blocked);
+    return grown == blocked.size() || (grown > 0 && bed.ledger().are_offsets_complete());
+  };
   const auto is_over = [&] {
-    return bed.supervisor().exit_count() > exits ||
-           (count_grown(bed.ledger(), blocked) > 0 && is_last_fault_reached(bed));
+    return bed.supervisor().exit_count() > exits || (has_restored() && is_last_fault_reached(bed));
   };
   bed.wait_at_most(bed.standing().timeout() / 2,
                    [&] { return is_last_fault_reached(bed) || is_over(); });
