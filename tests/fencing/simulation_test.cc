@@ -226,6 +226,10 @@ TEST_CASE("An offset that is lost with a dropped marker is blamed on Kafka", "[s
   run_until_reached(GENERATE(17223U, 69475U, 99661U), {"KAFKA-20734"});
 }
 
+TEST_CASE("A marker that is dropped between two ticks is blamed on Kafka", "[simulation]") {
+  run_until_reached(625442708U, {"KAFKA-20734"});
+}
+
 TEST_CASE("A skipped marker excuses nothing in a partition that always had a leader",
           "[simulation]") {
   const SimulationOptions options;

@@ -18,13 +18,22 @@ std::vector<HangingTransaction> hanging_transactions(const minibroker::Cluster& 
   return hanging;
 }
 
+void DroppedMarkerWatch::add_leaderless(const minibroker::Cluster& cluster) {
+  for (const minibroker::PartitionState& it : cluster.partitions(0))
+    if (it.leader_id < 0) leaderless_.insert(to_string(TopicPartition{it.topic, it.index}));
+  ever_leaderless_.insert(leaderless_.begin(), leaderless_.end());
+}
+
+void DroppedMarkerWatch::watch_leaders(const minibroker::Cluster& cluster) {
+  const std::vector<minibroker::BrokerState> before = std::exchange(brokers_, cluster.brokers());
+  if (before != brokers_) add_leaderless(cluster);
+}
+
 void DroppedMarkerWatch::note_dropped_markers(const minibroker::Cluster& cluster,
                                               TransactionalIds& ids, KafkaDefects& defects) {
   std::set<std::string> leaderless = std::exchange(leaderless_, {});
-  for (const minibroker::PartitionState& it : cluster.partitions(0))
-    if (it.leader_id < 0) leaderless_.insert(to_string(TopicPartition{it.topic, it.index}));
+  add_leaderless(cluster);
   leaderless.insert(leaderless_.begin(), leaderless_.end());
-  ever_leaderless_.insert(leaderless_.begin(), leaderless_.end());
   for (const minibroker::TransactionState& now : cluster.transactions()) {
     const auto before = std::exchange(transactions_[now.transactional_id], now);
     for (const std::string& partition : before.partitions)

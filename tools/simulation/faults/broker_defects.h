@@ -31,12 +31,17 @@ class DroppedMarkerWatch {
   // Compares the cluster with how it was at the previous call.
   void note_dropped_markers(const minibroker::Cluster& cluster, TransactionalIds& ids,
                             KafkaDefects& defects);
+  // Call it after each event. A partition can lack its leader for only a few milliseconds.
+  void watch_leaders(const minibroker::Cluster& cluster);
   // A coordinator that is cut off goes on dropping markers after the partition has a leader again.
   [[nodiscard]] bool was_leaderless(const TopicPartition& partition) const {
     return ever_leaderless_.contains(to_string(partition));
   }
 
  private:
+  void add_leaderless(const minibroker::Cluster& cluster);
+
+  std::vector<minibroker::BrokerState> brokers_;
   std::set<std::string> ever_leaderless_;
   std::set<std::string> leaderless_;
   std::map<std::string, minibroker::TransactionState> transactions_;

@@ -89,15 +89,20 @@ void Supervisor::supervise() {
     if (it.process == nullptr && restarts_ && around_.now() >= it.down_until) start(name, it);
     if (it.process != nullptr) it.process->set_clock_offset(around_.clock_offset + it.clock_skew);
   }
-  if (script_.cluster.era.has(minibroker::behaviour::drops_markers_without_leader) &&
-      (script_.has(FaultKind::crash_broker, FaultKind::outage) ||
-       script_.has(FaultKind::lose_tail)))
+  if (may_drop_markers())
     markers_.note_dropped_markers(around_.cluster(), transactional_ids_,
                                   around_.findings.broker_defects);
 }
 
+bool Supervisor::may_drop_markers() const {
+  return script_.cluster.era.has(minibroker::behaviour::drops_markers_without_leader) &&
+         (script_.has(FaultKind::crash_broker, FaultKind::outage) ||
+          script_.has(FaultKind::lose_tail));
+}
+
 bool Supervisor::run_until(const std::function<bool()>& is_done, Duration timeout) {
   scenario::World& world = *around_.world;
+  const bool watches_leaders = may_drop_markers();
   for (const Instant end = around_.now() + timeout; !around_.findings.is_over;) {
     supervise();
     if (is_done()) return true;
@@ -105,6 +110,7 @@ bool Supervisor::run_until(const std::function<bool()>& is_done, Duration timeou
     const Instant next = around_.now() + tick;
     asio::co_spawn(world.io(), world.clock().sleep_until(next), asio::detached);
     const bool has_moved = world.run_until([&] {
+      if (watches_leaders) markers_.watch_leaders(around_.cluster());
       if (on_step_) on_step_();
       injector_.watch_deletion();
       if (around_.on_trace)

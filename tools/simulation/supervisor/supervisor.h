@@ -47,6 +47,7 @@ class Supervisor {
 
  private:
   void supervise();
+  [[nodiscard]] bool may_drop_markers() const;
   void start(const std::string& name, SupervisedProgram& program);
   void end_run();
   // The defect of Kafka that can leave a transaction hanging there; null if there is none.
