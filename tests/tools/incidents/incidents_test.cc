@@ -61,6 +61,8 @@ class IncidentOperator {
       judge(checks, is_good);
       if (!is_good && follow_advice(checks)) continue;
       if (incident_.reader.read_to_end(incident_) && is_good) break;
+      // An open transaction that is on schedule becomes a finding only with time.
+      if (is_good) incident_.world->advance(std::chrono::seconds(5));
     }
     INFO(incident_.story);
     require_committed_records();
@@ -362,6 +364,14 @@ TEST_CASE("An acknowledged marker between two small aborts does not free a share
   Incident incident(8779254);
   IncidentOperator(incident, coverage).handle_incident();
   CHECK(coverage.contains("acknowledged records in a full window"));
+}
+
+TEST_CASE("A late commit by the operator excuses the next open transaction only for a while",
+          "[tools][incidents]") {
+  Coverage coverage;
+  Incident incident(781283948);
+  IncidentOperator(incident, coverage).handle_incident();
+  CHECK(coverage.contains("waiting_for_transaction"));
 }
 
 TEST_CASE("probe names what blocks a group, and its advice frees the group without a loss",
