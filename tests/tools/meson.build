@@ -61,6 +61,8 @@ test('guest', executable('guest_test', 'guest/guest_run.cc', 'guest/scenarios_te
   timeout: 240)
 
 test('designs', find_program('scenario/designs.py'), args: [fencepost], timeout: 400)
+test('designs from a relay that aborts twice', find_program('scenario/designs.py'), args: [fencepost],
+  env: {'FENCEPOST_SEED': '635861065'}, timeout: 400)
 
 foreach name : ['catalogue', 'generated_workers', 'workers']
   test(name, find_program('scenario' / name + '.py'), args: [fencepost], timeout: 900, priority: 1,

@@ -101,7 +101,8 @@ Execution::Execution(const Execution& other)
       is_cut_off_(other.is_cut_off_),
       keeps_details_(other.keeps_details_),
       has_disturbed_script_(other.has_disturbed_script_),
-      consumed_(other.consumed_) {
+      consumed_(other.consumed_),
+      have_only_aborted_(other.have_only_aborted_) {
   CHECK(other.can_be_copied());
 }
 
@@ -257,6 +258,9 @@ void Execution::run_step(const Step& step, std::size_t actor, Taken& taken) {
     std::int64_t& end = consumed_[read.partition];
     end = std::max(end, read.offsets.empty() ? read.start.value_or(0) : read.offsets.back() + 1);
   }
+  if (step.verb->id == Verb::end_txn && run->actor->consumed)
+    have_only_aborted_ =
+        have_only_aborted_.value_or(true) && step.arguments.text("result") == "abort";
   taken.answer = run->answer;
   program_.note_answer(step, run->answer);
   take_answer(actor, run->answer, taken);
@@ -395,10 +399,12 @@ void Execution::finish() {
   if (!violation_) note_violation(program_.scenario().finally);
 }
 
-// An application would try again after an error, and would poll for input that came late.
+// An application would try again after an error, and would poll for input that came late. But
+// further rounds would not help a script that aborts each one without an error.
 bool Execution::have_scripts_run_out() const {
   if (!limits_.may_scripts_run_out || !workers_.empty()) return false;
-  return has_disturbed_script_ || !is_script_done() ||
+  if (has_disturbed_script_ || !is_script_done()) return true;
+  return !have_only_aborted_.value_or(false) &&
          std::ranges::any_of(consumed_, [this](const auto& it) {
            const auto log = cluster_.partition(it.first.topic, it.first.partition);
            return log &&

@@ -261,6 +261,8 @@ class Execution : private WorkerHost {
   bool keeps_details_ = true;
   bool has_disturbed_script_ = false;  // by an error or a crash
   OffsetMap consumed_;                 // how far scripted actors have read
+  // Whether they have aborted every transaction that followed a read; empty if there was none.
+  std::optional<bool> have_only_aborted_;
 };
 
 }  // namespace fencepost::scenario
