@@ -87,6 +87,8 @@ def timeline(history):
 def judge(seed, program):
     event, minutes, severity, causes = EVENTS[seed % len(EVENTS)]
     length = minutes + (9 if event == "recovery" else 5)
+    if not causes:
+        length = max(length, 21)  # a healthy producer and its consumer may each commit only every ten minutes
     history = json.loads(subprocess.check_output(
         [program, *map(str, [seed, event, length, "incident" if causes else "healthy", minutes])]))
     runs, end, restart = history["runs"], history["end_ms"], history["onset_ms"] + minutes * MINUTE

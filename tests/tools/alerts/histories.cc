@@ -125,6 +125,8 @@ class MonitoredHistory : public LiveCluster {
         event == "rejoining_consumer")
       pipeline_.plan.joins = true;
     if (event == "rejoining_consumer") options_.watch = seconds(35);
+    // The real exporter does not pause between checks, so it sees the top of every loop.
+    if (event == "restart_loop") options_.watch = seconds(55);
     CHECK(run(client.refresh_metadata(std::nullopt)).ok());
     if (event.starts_with("share"))
       start_share_group();
