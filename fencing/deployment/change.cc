@@ -251,7 +251,10 @@ class ChangeJudge {
 
   void judge_partitions(const FoundStage& stage, std::int32_t& count) {
     if (survey_.has_grown(stage) && !can_repartition(stage)) object_to_growth(stage);
-    if (survey_.should_grow(stage) && can_repartition(stage)) {
+    // A release that stores no shape cannot be fenced, and may restart with the old count.
+    const bool can_fence = survey_.earlier.empty() || !survey_.earlier[0].is_inferred ||
+                           survey_.earlier[0].stages.empty();
+    if (survey_.should_grow(stage) && can_repartition(stage) && can_fence) {
       count = survey_.partitions;
       verdict_.fences = true;
     } else if (survey_.should_grow(stage)) {

@@ -161,6 +161,14 @@ TEST_CASE("Accepting added partitions covers only that count", "[deployment]") {
   CHECK(judge_change(change.survey).growth.at("p-sales-state") == 4);
 }
 
+TEST_CASE("No topic grows while the last deployment cannot be fenced", "[deployment]") {
+  Change change(join_shape, join_shape);
+  change.survey.partitions = 4;
+  CHECK(judge_change(change.survey).growth.contains("p-join"));
+  change.survey.earlier.at(0).is_inferred = true;
+  CHECK(judge_change(change.survey).growth.empty());
+}
+
 TEST_CASE("A stamp in a new stage alone does not hide what has run since", "[deployment]") {
   Change change(join_shape, renamed_shape);
   Survey& survey = change.survey;
