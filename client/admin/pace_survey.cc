@@ -70,8 +70,10 @@ LogScan commit_scan(const HangingTransaction& open, std::int64_t reach, GroupSam
   PaceEvidence* evidence = &sample.paces.at(id);
   evidence->own = evidence->others = EarlierCommits();
   const LogBounds* bounds = sampled_bounds(sample, open.partition);
+  const std::int64_t idle_since_ms = open.described.value().state.transaction_start_time_ms +
+                                     evidence->open_ms - evidence->idle_ms;
   return {open.partition, std::max(start - reach, bounds != nullptr ? bounds->log_start_offset : 0),
-          [=, timer = CommitTimer()](const protocol::RecordBatchView& batch) mutable {
+          [=, timer = CommitTimer(idle_since_ms)](const protocol::RecordBatchView& batch) mutable {
             timer.take(batch, id, *evidence);
             const bool reads_on = evidence->own.count == 0 && timer.awaits_other_than(id);
             return batch.header().last_offset() + 1 < start + (reads_on ? reach : 0);

@@ -42,7 +42,8 @@ void CommitTimer::take(const protocol::RecordBatchView& batch, std::int64_t prod
   EarlierCommits& commits = header.producer_id == producer_id ? evidence.own : evidence.others;
   ++commits.count;
   commits.records += ended.mapped().records;
-  commits.longest_ms = std::max(commits.longest_ms, took_ms);
+  commits.longest_ms =
+      std::max(commits.longest_ms, std::min(marker_ms, idle_since_ms_) - ended.mapped().began_ms);
 }
 
 }  // namespace fencepost::client

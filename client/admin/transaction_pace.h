@@ -43,6 +43,10 @@ struct PaceEvidence {
 // Measures how long the transactions in a log took to commit.
 class CommitTimer {
  public:
+  // The time after `idle_since_ms`, the open transaction's last write, does not count. Otherwise a
+  // commit that was held up beside it, such as one that an operator completed, would excuse it.
+  explicit CommitTimer(std::int64_t idle_since_ms) : idle_since_ms_(idle_since_ms) {}
+
   // Takes each batch in order, and adds the commit that it completes to the producer's evidence.
   void take(const protocol::RecordBatchView& batch, std::int64_t producer_id,
             PaceEvidence& evidence);
@@ -57,6 +61,7 @@ class CommitTimer {
     std::int64_t records = 0;
   };
 
+  std::int64_t idle_since_ms_;
   std::map<std::int64_t, Open> open_;               // by producer id
   std::map<std::int64_t, std::int64_t> marker_ms_;  // of each producer's last marker
 };

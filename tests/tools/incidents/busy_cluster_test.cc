@@ -98,6 +98,22 @@ TEST_CASE("An idle transaction is on schedule for as long as earlier commits sug
         (changes_id ? "idle_transaction" : "late_transaction"));
 }
 
+TEST_CASE("Another producer's commit counts only up to the open transaction's last write",
+          "[tools][pace]") {
+  const Duration idle = std::chrono::seconds(GENERATE(6, 60, 150));
+  const bool is_earlier_checkpoint = GENERATE(false, true);
+  BusyCluster it(1);
+  it.add_producer();
+  it.write(0);
+  if (is_earlier_checkpoint) it.world->advance(idle);
+  it.add_producer();
+  it.write(0);
+  it.world->advance(idle);
+  it.must(it.producers.front().end_txn(true));
+  it.commit_offset(1);
+  CHECK(it.probe() == (is_earlier_checkpoint ? 0 : 1));
+}
+
 TEST_CASE("A first transaction is on schedule only if its producer is seen to write",
           "[tools][pace]") {
   BusyCluster it(2);
