@@ -89,7 +89,9 @@ CASES = {
     "worker-unfenced": Case("worker", "--fence none", "unfenced-writer"),
     "streams": Case("java", "StreamsCount processing.guarantee=exactly_once_v2"),
     "streams-at-least-once": Case("java", "StreamsCount commit.interval.ms=1000 isolation.level=read_committed", "no-transaction"),
-    "spring": Case("java", "SpringRelay"),
+    # With its defaults, Spring loses records when its producer is fenced; see tools/check/CLIENTS.md.
+    "spring": Case("java", "SpringRelay", "no-rewind", "--only *expire-transaction*"),
+    "spring-stop-when-fenced": Case("java", "SpringRelay --stop-when-fenced"),
 }
 
 

@@ -1,3 +1,4 @@
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -29,6 +30,9 @@ public final class SpringRelay {
     var properties = new ContainerProperties("in");
     properties.setKafkaAwareTransactionManager(new KafkaTransactionManager<>(producers));
     properties.setMessageListener(listener);
+    if (List.of(arguments).contains("--stop-when-fenced")) {
+      properties.setStopContainerWhenFenced(true);
+    }
     var container = new KafkaMessageListenerContainer<>(consumers, properties);
     // By default, Spring skips a record after ten failed attempts.
     container.setAfterRollbackProcessor(
