@@ -83,6 +83,14 @@ TEST_CASE("Range leaves a topic to those who subscribe to it", "[group][assignor
   CHECK(targets.at("b") == Assignment{{topic_id(2), {1}}});
 }
 
+TEST_CASE("Range takes the first member's topics for a homogeneous group", "[group][assignor]") {
+  Setup setup;
+  setup.topic(1, 2);
+  setup.member("d", {1});
+  setup.member("c", {});  // its regular expression is not resolved yet
+  CHECK(assign_range(setup.input) == Targets{{"c", {}}, {"d", {}}});
+}
+
 TEST_CASE("Uniform spreads evenly and moves as little as it can", "[group][assignor]") {
   Setup setup;
   setup.topic(1, 7);

@@ -25,8 +25,11 @@ Targets assign_range(const AssignorInput& input) {
   for (const AssignorMember& it : members) targets[it.member_id];
   for (const auto& [topic_id, partition_count] : input.partition_counts) {
     std::vector<const AssignorMember*> subscribers;
+    // Kafka reads only the first subscription of a homogeneous group. A group can still count as
+    // one while a new member's regular expression is unresolved.
     for (const AssignorMember& it : members)
-      if (it.topic_ids.count(topic_id) > 0) subscribers.push_back(&it);
+      if ((input.is_homogeneous ? members.front() : it).topic_ids.count(topic_id) > 0)
+        subscribers.push_back(&it);
     if (subscribers.empty()) continue;
     const auto subscriber_count = static_cast<std::int32_t>(subscribers.size());
     std::int32_t next = 0;
