@@ -172,6 +172,43 @@ TEST_CASE("share programs redeliver records, and do not depend on topic ids", "[
   CHECK_FALSE(offer_of("4.1").has_share_groups);
 }
 
+TEST_CASE("the order of random member ids is no difference in a mixed group", "[tools][conform]") {
+  const auto join = [](const std::string& actor) {
+    return R"({"api":"JoinGroup","version":9,"actor":")" + actor +
+           R"(","body":{"groupId":"~g","memberId":"$member )" + actor +
+           R"(","protocolType":"consumer","rebalanceTimeoutMs":60000,"sessionTimeoutMs":60000,
+        "protocols":[{"name":"range","metadata":{"$embedded":{
+          "type":"ConsumerProtocolSubscription","version":3,"data":{"topics":["~x"]}}}}]}})";
+  };
+  // Whether n gets the new partition depends on whether its id comes after that of m.
+  const std::vector<std::string> lines{
+      R"({"api":"CreateTopics","version":7,"body":{"timeoutMs":10000,
+        "topics":[{"name":"~x","numPartitions":2,"replicationFactor":1}]}})",
+      R"({"api":"ConsumerGroupHeartbeat","version":1,"actor":"c","body":{"groupId":"~g",
+        "memberId":"~c","memberEpoch":0,"rebalanceTimeoutMs":60000,"serverAssignor":"range",
+        "subscribedTopicNames":["~x"],"topicPartitions":[]}})",
+      join("m"),
+      R"({"api":"CreatePartitions","version":3,"body":{"timeoutMs":10000,
+        "topics":[{"name":"~x","count":3,"assignments":null}]}})",
+      join("n"),
+      R"({"api":"ConsumerGroupDescribe","version":1,"body":{"groupIds":["~g"]}})"};
+  Program program;
+  for (const std::string& line : lines) program.steps.push_back(parse_step(line).value());
+  minibroker::ClusterSettings one = settings_of("4.4");
+  one.group_consumer_assignment_interval = {};
+  minibroker::ClusterSettings other = one;
+  int stopped = 0;
+  for (int i = 0; i < 12; ++i) {
+    ++other.seed;
+    Pair pair(one, other);
+    const Played played = play(program, pair.one, pair.other, "conform-");
+    CHECK(played.unsent == "");
+    CHECK_FALSE(played.difference);
+    stopped += played.is_stopped ? 1 : 0;
+  }
+  CHECK(stopped > 0);
+}
+
 TEST_CASE("brokers of two releases differ, and a few steps show it", "[tools][conform]") {
   Pair pair(settings_of("4.4"), settings_of("3.9"));
   const Outcome outcome = pair.run(1, 4);

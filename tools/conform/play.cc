@@ -26,6 +26,8 @@ void erase_assignments(json& answer) {
       answer.erase(name);
   for (json& part : answer)
     if (part.is_structured()) erase_assignments(part);
+  // A list was sorted by its whole items, so its order still shows the assignments.
+  if (answer.is_array()) std::sort(answer.begin(), answer.end());
 }
 
 // Whether two answers differ only in what each cluster has drawn by lot. When the leader of a group
