@@ -84,7 +84,7 @@ class Cluster(Administration):
     def worker_command(self, fencepost, group, topic):
         """The snapshot topic has the group's name."""
         flags = f"--bootstrap {self.bootstrap} --group {group} --input {topic} --snapshots {group}"
-        flags += f" --transactional-id-prefix {group} --session-timeout {SESSION_SECONDS}s --cap 0"
+        flags += f" --transactional-id-prefix {group} --session-timeout {SESSION_SECONDS}s"
         return [fencepost, "worker", *flags.split()]
 
 
