@@ -106,10 +106,7 @@ class Planner {
                              "late-duplicate:before:EndTxn",
                              "late-duplicate:before:EndTxn+kill"})
       add_named(name);
-    // Without AddOffsetsToTxn, TxnOffsetCommit may be the request that opens the transaction. Then
-    // only its retry can find the transaction expired.
-    if (!profile_.sends(ApiKey::add_offsets_to_txn))
-      add_named("disconnect:after:TxnOffsetCommit+expire-transaction:before:TxnOffsetCommit");
+    add_expired_retry();
     // The longest trials start early, so that the check does not end by waiting for them.
     std::stable_partition(trials_.begin() + quick_count, trials_.end(), [](const Faults& it) {
       return has_action(it, Action::timeout) || has_action(it, Action::stop_broker) ||
@@ -305,6 +302,13 @@ class Planner {
     for (const char* name : {"slow:after:Fetch", "restart-broker:before:OffsetCommit",
                              "refuse=GROUP_AUTHORIZATION_FAILED:before:OffsetCommit"})
       add_named(name);
+  }
+
+  // Without AddOffsetsToTxn, TxnOffsetCommit may be the request that opens the transaction. Then
+  // only its retry can find the transaction expired.
+  void add_expired_retry() {
+    if (!profile_.sends(ApiKey::add_offsets_to_txn))
+      add_named("disconnect:after:TxnOffsetCommit+expire-transaction:before:TxnOffsetCommit");
   }
 
   void add_repeated_kills() {
