@@ -61,8 +61,6 @@ class IncidentOperator {
       judge(checks, is_good);
       if (!is_good && follow_advice(checks)) continue;
       if (incident_.reader.read_to_end(incident_) && is_good) break;
-      // An open transaction that is on schedule becomes a finding only with time.
-      if (is_good) incident_.world->advance(std::chrono::seconds(5));
     }
     INFO(incident_.story);
     require_committed_records();
@@ -366,12 +364,13 @@ TEST_CASE("An acknowledged marker between two small aborts does not free a share
   CHECK(coverage.contains("acknowledged records in a full window"));
 }
 
-TEST_CASE("A late commit by the operator excuses the next open transaction only for a while",
+TEST_CASE("A late commit by the operator does not excuse the next open transaction",
           "[tools][incidents]") {
   Coverage coverage;
-  Incident incident(781283948);
+  Incident incident(GENERATE(781283948U, 575427825U));
   IncidentOperator(incident, coverage).handle_incident();
-  CHECK(coverage.contains("waiting_for_transaction"));
+  const std::size_t commit = incident.story.find("txn commit");
+  CHECK(incident.story.find("txn abort --transactional-id t2", commit) != std::string::npos);
 }
 
 TEST_CASE("probe names what blocks a group, and its advice frees the group without a loss",
