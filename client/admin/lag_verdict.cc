@@ -118,7 +118,7 @@ bool may_hide_aborted_run(const SamplePair& samples, const PartitionLag& lag,
       !lag.open_ahead.empty() || (lag.bounds && !lag.is_beyond_transaction &&
                                   samples.is_stable_offset_stuck(lag.partition, *lag.bounds));
   return options.share && !lag.aborted_run && is_held_back && !is_held_on_schedule(samples, lag) &&
-         lag.counts.readable > 0 &&
+         !lag.is_blocked &&
          lag.counts.aborted + lag.behind_transaction >= options.share->record_locks_max;
 }
 

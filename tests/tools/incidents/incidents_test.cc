@@ -364,6 +364,14 @@ TEST_CASE("An acknowledged marker between two small aborts does not free a share
   CHECK(coverage.contains("acknowledged records in a full window"));
 }
 
+TEST_CASE("A share group that has reached a large abort is unknown until the marker is replicated",
+          "[tools][incidents]") {
+  Coverage coverage;
+  Incident incident(926717659);
+  IncidentOperator(incident, coverage).handle_incident();
+  CHECK((coverage.contains("unknown") && coverage.contains("share_window_full")));
+}
+
 TEST_CASE("A late commit by the operator does not excuse the next open transaction",
           "[tools][incidents]") {
   Coverage coverage;
