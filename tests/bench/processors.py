@@ -3,6 +3,7 @@
 import contextlib
 import os
 import re
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -15,6 +16,10 @@ from administration import Administration
 
 SESSION_SECONDS = 6
 TIMEOUT_SECONDS = 600
+
+
+def median_and_range(ratios: list[float]) -> str:
+    return f"{statistics.median(ratios):.1f} ({min(ratios):.1f} to {max(ratios):.1f})"
 
 
 def kafka_libs():
