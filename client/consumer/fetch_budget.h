@@ -23,6 +23,8 @@ struct FetchBudget {
   // The buffer whose decompressed batch exceeds the budget.
   const StreamBuffer* overdrawn_by = nullptr;
   Instant overdrawn_until{};
+  // The buffer whose poll has waited longest to decompress. The next overdraft is reserved for it.
+  const StreamBuffer* first_waiter = nullptr;
   std::function<void()> on_release;
   // The readers are slower than the brokers: from an overdraft until most of the memory is free.
   bool is_contended = false;
@@ -35,8 +37,10 @@ struct FetchBudget {
   // Whether streams that have nothing may still fetch single batches without waiting for each
   // other.
   [[nodiscard]] bool has_spare() const { return held < bytes_max - bytes_max / 8; }
-  [[nodiscard]] bool allows_decompression(Instant now) const {
-    return held < bytes_max || overdrawn_by == nullptr || now >= overdrawn_until;
+  [[nodiscard]] bool allows_decompression(const StreamBuffer& buffer, Instant now) const {
+    if (held < bytes_max) return true;
+    if (first_waiter != nullptr && first_waiter != &buffer) return false;
+    return overdrawn_by == nullptr || now >= overdrawn_until;
   }
   void release(std::size_t bytes) {
     if (bytes == 0) return;

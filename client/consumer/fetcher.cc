@@ -27,23 +27,31 @@ class PendingPoll {
   ~PendingPoll() {
     stream_.is_polling = stream_.is_woken = false;
     fetcher_.polls.erase(place_);
-    if (!memory_place_.has_value()) return;
-    fetcher_.memory_waiters.erase(*memory_place_);
-    if (!fetcher_.memory_waiters.empty()) fetcher_.memory_waiters.front()->set();
+    leave_memory_queue();
   }
   PendingPoll(const PendingPoll&) = delete;
   PendingPoll& operator=(const PendingPoll&) = delete;
 
   void queue_for_memory() {
-    std::list<Event*>& waiters = fetcher_.memory_waiters;
-    if (!memory_place_.has_value()) memory_place_ = waiters.insert(waiters.end(), &stream_.news);
+    std::list<StreamState*>& waiters = fetcher_.memory_waiters;
+    if (!memory_place_.has_value()) memory_place_ = waiters.insert(waiters.end(), &stream_);
+    fetcher_.budget.first_waiter = &waiters.front()->buffer;
+  }
+
+  void leave_memory_queue() {
+    if (!memory_place_.has_value()) return;
+    std::list<StreamState*>& waiters = fetcher_.memory_waiters;
+    waiters.erase(*memory_place_);
+    memory_place_.reset();
+    fetcher_.budget.first_waiter = waiters.empty() ? nullptr : &waiters.front()->buffer;
+    if (!waiters.empty()) waiters.front()->news.set();
   }
 
  private:
   StreamState& stream_;
   FetcherState& fetcher_;
   std::list<Event*>::iterator place_;
-  std::optional<std::list<Event*>::iterator> memory_place_;
+  std::optional<std::list<StreamState*>::iterator> memory_place_;
 };
 
 // What a poll can return without waiting.
@@ -69,9 +77,11 @@ Task<Fetched> poll_stream(std::shared_ptr<StreamState> stream, Instant deadline)
     if (news.has_value()) co_return std::move(*news);
     const Instant now = fetcher.now();
     Instant until = deadline;
+    if (stream->buffer.is_empty()) pending.leave_memory_queue();
     if (!stream->buffer.is_empty()) {
       pending.queue_for_memory();
-      until = std::min(until, fetcher.budget.overdrawn_until);
+      if (fetcher.budget.first_waiter == &stream->buffer)
+        until = std::min(until, fetcher.budget.overdrawn_until);
     } else if (stream->phase == StreamState::Phase::failed && now < stream->retry_at) {
       until = std::min(until, stream->retry_at);
     } else if (stream->phase == StreamState::Phase::failed) {

@@ -66,7 +66,7 @@ FetcherState::FetcherState(asio::any_io_executor running_on, ClusterClient& used
   idle.set();
   budget.bytes_max = options.buffered_bytes_max;
   budget.on_release = [this] {
-    if (!memory_waiters.empty()) memory_waiters.front()->set();
+    if (!memory_waiters.empty()) memory_waiters.front()->news.set();
     for (const auto& [key, leader] : leaders) leader->note_free_memory();
   };
 }

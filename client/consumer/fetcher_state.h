@@ -40,8 +40,8 @@ struct FetcherState : std::enable_shared_from_this<FetcherState> {
   // The number is 0, unless several streams read one partition: a session holds it only once.
   std::map<std::pair<Address, int>, std::shared_ptr<LeaderFetch>> leaders;
   std::list<Event*> polls;
-  std::list<Event*> memory_waiters;  // the polls that wait to decompress, oldest first
-  std::list<StreamState*> paused;    // with their buffers, oldest first
+  std::list<StreamState*> memory_waiters;  // their polls wait to decompress, oldest first
+  std::list<StreamState*> paused;          // with their buffers, oldest first
   std::uint64_t last_turn = 0;
   bool is_stopped = false;
   int running = 0;

@@ -156,10 +156,13 @@ bool LeaderFetch::deliver(StreamState& stream, const PartitionData& answer) {
     return true;
   }
   stream.backoff.reset();
+  const bool had_backlog = turns_.queue.contains(stream.turn);
   note_turn(stream, position_before, record_bytes_of(answer));
   unanswered_.erase(cursor.partition());
   const bool is_first = !std::exchange(stream.is_answered, true);
-  if (is_first || progress_of(cursor) != progress_before) {
+  // A stream that only returns to the session has no news. If its poll ended, it could miss its
+  // turn for an overdraft.
+  if ((is_first && !had_backlog) || progress_of(cursor) != progress_before) {
     StreamBuffer::Response part;
     part.status = cursor.status(ErrorCode::none);
     part.leader_epoch = cursor.leader_epoch();

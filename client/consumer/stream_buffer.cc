@@ -62,7 +62,7 @@ const protocol::RecordView* StreamBuffer::next_after_gap(bool is_batch_over) {
 
 bool StreamBuffer::open_batch() {
   const protocol::RecordBatchView batch = responses_.front().batches[batch_index_];
-  if (batch.header().compression_id() != 0 && !budget_.allows_decompression(clock_.now()))
+  if (batch.header().compression_id() != 0 && !budget_.allows_decompression(*this, clock_.now()))
     return false;
   if (is_deferring_ && BatchOpener::is_worth_deferring(batch)) return false;
   const std::size_t bytes_max = std::max(budget_.bytes_max, protocol::default_unpacked_bytes_max);

@@ -73,6 +73,10 @@ client_simulation = executable('client_simulation', files(
 ), override_options: hardly_optimised, dependencies: [simulated_clients])
 test('client simulation of a start whose new topics delayed replication', client_simulation,
   args: ['seed=7705689', 'runs=1', 'faults=0'], timeout: 120)
+foreach name, seed : {'waits to decompress': '300544360', 'returns to the fetch session': '839983720'}
+  test('client simulation of a backlog whose partition ' + name, client_simulation,
+    args: ['seed=' + seed, 'runs=1', 'faults=0', 'backlogs=1'], timeout: 120, suite: 'libraries')
+endforeach
 test('client simulation sample', client_simulation, args: ['seed=1', 'runs=20'], timeout: 400,
   suite: ['libraries', 'quick'])
 if exhaustive
