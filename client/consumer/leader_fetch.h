@@ -122,6 +122,7 @@ class LeaderFetch {
   std::optional<Instant> waits_until_;  // the end of the long poll in flight
   std::optional<Instant> short_since_;  // of memory
   std::optional<TopicPartition> overdrawn_for_;
+  std::uint64_t overdrawn_in_round_ = 0;
   Instant overdrawn_until_{};
   std::size_t quota_bytes_max_;  // shrinks while a quota withholds responses
   bool awaits_memory_ = false;

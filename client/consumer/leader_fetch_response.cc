@@ -124,6 +124,7 @@ bool LeaderFetch::take_partitions(const FetchResponse& response, bool is_overdra
         }
         fetcher_.budget.is_contended = true;
         overdrawn_for_ = partition;
+        overdrawn_in_round_ = round_;
         overdrawn_until_ = fetcher_.now() + FetchBudget::overdraft_time;
       }
       if (deliver(stream, answer)) has_progress = true;

@@ -80,7 +80,10 @@ void LeaderFetch::assign_turns() {
   turns_.is_any_waiting = false;
   for (const auto& [turn, stream] : turns_.queue) {
     turns_.is_any_waiting = !asks_for_all && chosen >= streams_in_turn_min && missing_bytes <= 0;
-    set_waiting(*stream, turns_.is_any_waiting);
+    // A broker puts returning streams behind the one that stayed in its session for an overdraft.
+    const bool would_overtake =
+        chosen > 0 && overdrawn_in_round_ == round_ && overdrawn_for_ == stream->cursor.partition();
+    set_waiting(*stream, turns_.is_any_waiting || would_overtake);
     if (!has_room(*stream)) continue;
     ++chosen;
     missing_bytes -= std::min<double>(static_cast<double>(backlog_of(*stream)) * offset_bytes,

@@ -73,7 +73,11 @@ client_simulation = executable('client_simulation', files(
 ), override_options: hardly_optimised, dependencies: [simulated_clients])
 test('client simulation of a start whose new topics delayed replication', client_simulation,
   args: ['seed=7705689', 'runs=1', 'faults=0'], timeout: 120)
-foreach name, seed : {'waits to decompress': '300544360', 'returns to the fetch session': '839983720'}
+foreach name, seed : {
+  'waits to decompress': '300544360',
+  'returns to the fetch session': '839983720',
+  'follows an overdraft': '700384',
+}
   test('client simulation of a backlog whose partition ' + name, client_simulation,
     args: ['seed=' + seed, 'runs=1', 'faults=0', 'backlogs=1'], timeout: 120, suite: 'libraries')
 endforeach
