@@ -120,23 +120,28 @@ std::string Broker::next_nonce() {
   return to_base64(security::random_bytes(nonces_, nonce_bytes).view());
 }
 
-void Broker::disconnect(std::int64_t connection) {
+std::shared_ptr<const Broker::Login> Broker::disconnect(std::int64_t connection) {
   shares_.on_disconnect(connection);
   const auto found = connections_.find(connection);
-  if (found == connections_.end()) return;
+  if (found == connections_.end()) return nullptr;
+  auto login = std::make_shared<const Login>(Login{found->second.identity, found->second.sasl});
   found->second.is_gone = true;
   std::erase_if(fetches_,
                 [&](const auto& entry) { return entry.second.request.connection == connection; });
   const bool is_done = !found->second.is_busy && found->second.waiting.empty();
   if (is_done || found->second.is_stuck) connections_.erase(found);
+  return login;
 }
 
-void Broker::receive(Turn& turn, std::int64_t connection, SharedBytes frame) {
+void Broker::receive(Turn& turn, std::int64_t connection, SharedBytes frame,
+                     const Login* last_login) {
   // A request may outlive its connection in the network: it was sent before the client left.
   const auto [entry, is_late] = connections_.try_emplace(connection);
   if (is_late) {
     entry->second.is_gone = true;
-    entry->second.identity = std::make_shared<const security::Identity>();
+    entry->second.identity =
+        last_login ? last_login->identity : std::make_shared<const security::Identity>();
+    if (last_login) entry->second.sasl = last_login->sasl;
   }
   entry->second.waiting_bytes += frame.size();
   entry->second.waiting.push_back(std::move(frame));

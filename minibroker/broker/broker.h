@@ -44,8 +44,14 @@ class Broker {
   // ---- driven by the cluster
 
   void connect(std::int64_t connection, security::Origin origin);
-  void disconnect(std::int64_t connection);
-  void receive(Turn& turn, std::int64_t connection, SharedBytes frame);
+  struct Login {
+    std::shared_ptr<const security::Identity> identity;
+    std::optional<security::SaslSession> sasl;
+  };
+  // Returns the login for the requests that are still in the network; null if the broker has closed
+  // the connection itself.
+  std::shared_ptr<const Login> disconnect(std::int64_t connection);
+  void receive(Turn& turn, std::int64_t connection, SharedBytes frame, const Login* last_login);
   // The answer to a BrokerRequest; nothing when it was lost with its connection. `sender` has no
   // effect on the result: replicated batches only share its memory.
   void receive_answer(Turn& turn, std::uint64_t token, const std::optional<SharedBytes>& frame,

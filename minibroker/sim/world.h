@@ -125,6 +125,7 @@ class World {
     std::string listener = {};      // that it came through
     bool is_anonymous = true;       // what comes after its end is anybody's, and still handled
     std::size_t unheard_bytes = 0;  // of a client's requests that no broker has yet
+    std::shared_ptr<const Broker::Login> last_login = {};  // once the client has left
     Lane requests;
     Lane answers;
     bool is_deaf = false;  // a request was dropped, and no later one arrives either

@@ -66,8 +66,7 @@ void World::disconnect(ConnectionId connection) {
   if (found == connections_.end() || !found->second.is_open) return;
   found->second.is_open = false;
   if (history_) history_->connection_closed(connection, now_);
-  found->second.is_receiver_gone |= !found->second.is_anonymous;
-  nodes_.at(found->second.to_broker).broker.disconnect(connection);
+  found->second.last_login = nodes_.at(found->second.to_broker).broker.disconnect(connection);
 }
 
 std::size_t World::waiting_bytes(ConnectionId connection) const {
@@ -306,7 +305,8 @@ void World::deliver_to_broker(Message message) {
     return show(message, Delivery::lost);
   show(message, Delivery::delivered);
   if (is_request) {
-    node.broker.receive(turn, message.connection, message.frame.flatten());
+    node.broker.receive(turn, message.connection, message.frame.flatten(),
+                        connection->second.last_login.get());
   } else {
     std::optional<SharedBytes> answer;
     if (message.kind == MessageKind::response) answer = message.frame.flatten();

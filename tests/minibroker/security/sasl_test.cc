@@ -110,6 +110,27 @@ TEST_CASE("what a connection sends after it was closed is not served as anybody'
   CHECK(fixture.cluster.partitions().empty());
 }
 
+TEST_CASE("a request that arrives after its client has left keeps its login", "[security][sasl]") {
+  const bool is_allowed = GENERATE(false, true);
+  const bool has_expired = GENERATE(false, true);
+  ClusterSettings with = sasl_settings();
+  with.topics = {};
+  with.authorizer = {true, false, {is_allowed ? "User:alice" : security::anonymous}};
+  with.sasl.connections_max_reauth = milliseconds(100);
+  SaslFixture fixture(with);
+  fixture.shake_hands("PLAIN");
+  fixture.authenticate(plain_alice);
+  fixture.cluster.faults().add({.action = sim::FaultAction::delay,
+                                .api_key = ApiKey::create_topics,
+                                .delay = milliseconds(has_expired ? 150 : 50)});
+  CreateTopicsRequest create;
+  create.topics.push_back({.name = "t", .num_partitions = 1, .replication_factor = 1});
+  fixture.send(fixture.connection, create, 7);
+  fixture.cluster.disconnect(fixture.connection);
+  fixture.advance(milliseconds(200));
+  CHECK(fixture.cluster.partitions().size() == (is_allowed && !has_expired ? 1 : 0));
+}
+
 TEST_CASE("a connection has to authenticate until it has", "[security][sasl]") {
   SaslFixture fixture;
   CHECK(fixture.cluster.has_to_authenticate(fixture.connection));
