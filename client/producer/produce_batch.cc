@@ -49,6 +49,7 @@ std::vector<ProduceBatch> pieces_of(const ProduceBatch& batch, const std::set<st
     piece.begun_at = batch.begun_at;
     piece.is_numbered = true;
     piece.attempts = batch.attempts;
+    piece.unsent = batch.unsent;
     piece.backoff = batch.backoff;
     piece.is_in_doubt = batch.is_in_doubt;
     piece.receipt = batch.receipt;

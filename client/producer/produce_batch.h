@@ -40,6 +40,7 @@ struct ProduceBatch {
   std::uint64_t serial = 0;      // counts the batches of a producer; pieces keep it
   Instant begun_at{};
   int attempts = 0;  // after the first, it takes no more records
+  int unsent = 0;    // attempts whose request never left the client
   bool is_numbered = false;
   bool is_in_flight = false;
   bool is_lingering = false;              // it waits for more records

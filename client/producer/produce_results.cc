@@ -80,18 +80,21 @@ void ProducePipeline::settle(Queue& queue, const std::shared_ptr<Batch>& batch,
   repeat(queue, batch->backoff->needs_fresh_lookup() && !knows_new_leader,
          knows_new_leader ? now : *again);
   // The next batch needs the pause and the new leader too.
-  if (batch->attempts > options_.retries_max) refuse(queue, batch, answer);
+  if (batch->attempts - batch->unsent > options_.retries_max) refuse(queue, batch, answer);
 }
 
 void ProducePipeline::settle(Queue& queue, const std::shared_ptr<Batch>& batch,
                              const Error& error) {
   // A copy may still be on its way, and with the same epoch it would fit into a later transaction.
-  if (may_have_taken_effect(error)) needs_new_epoch_ = batch->is_in_doubt = true;
+  if (may_have_taken_effect(error))
+    needs_new_epoch_ = batch->is_in_doubt = true;
+  else
+    ++batch->unsent;
   queue.needs_fresh_lookup = queue.is_repeating = true;
   if (is_halted()) return drop_what_waits(failure_);
   if (queue.batches.empty() || queue.batches.front() != batch) return;
   const std::optional<Instant> again = batch->backoff->after(error, cluster_.clock().now());
-  if (!again.has_value() || batch->attempts > options_.retries_max)
+  if (!again.has_value() || batch->attempts - batch->unsent > options_.retries_max)
     return give_up(queue, batch, outcome_of(name_of(queue), error, !is_transactional()));
   warn_of_retry(*batch->backoff, "Produce", to_string(queue.partition), error.text);
   repeat(queue, true, *again);

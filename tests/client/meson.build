@@ -73,6 +73,8 @@ client_simulation = executable('client_simulation', files(
 ), override_options: hardly_optimised, dependencies: [simulated_clients])
 test('client simulation of a start whose new topics delayed replication', client_simulation,
   args: ['seed=7705689', 'runs=1', 'faults=0'], timeout: 120)
+test('client simulation of retries=0 and a request that was never sent', client_simulation,
+  args: ['seed=41004161', 'runs=1', 'faults=0'], timeout: 120, suite: 'libraries')
 foreach name, seed : {
   'waits to decompress': '300544360',
   'returns to the fetch session': '839983720',
