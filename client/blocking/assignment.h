@@ -120,11 +120,6 @@ class Assignment {
     last_poll_ = runtime_.host().event_number();
   }
   [[nodiscard]] std::uint64_t last_poll() const { return last_poll_; }
-  // The event for a reading of the group's offsets that begins now. Only a member has had proof
-  // that its coordinator is not deposed.
-  [[nodiscard]] std::uint64_t reading_event() const {
-    return is_subscribed_ ? runtime_.host().event_number() : 0;
-  }
 
   [[nodiscard]] bool has_news() const { return !ready_.empty(); }
   // Takes records of the partitions in turn. A problem is returned only with an empty batch.
@@ -165,7 +160,7 @@ class Assignment {
   bool take(PartitionStream& stream, BatchWriter& batch) const;
   void note_taken(Partition& partition, Checkpoint::Position from,
                   std::span<const ConsumedRecord> records);
-  void take_committed(const Pointer& partition, const FetchedOffset& fetched, std::uint64_t event);
+  void take_committed(const Pointer& partition, const FetchedOffset& fetched);
   void take_poll(const Pointer& partition, const Result<Fetched>& fetched);
   void reset_out_of_range(const Pointer& partition, const Fetched& fetched);
   void make_ready(const Pointer& partition, Failure problem = {});

@@ -97,7 +97,6 @@ asio::awaitable<void> Assignment::look_up_committed() {
       topic_ids_[topic] = id;
       if (!std::exchange(partition->topic_id, id).is_zero()) forget_offsets(*partition);
     }
-    const std::uint64_t event = reading_event();
     Result<std::vector<FetchedOffset>> fetched = std::vector<FetchedOffset>(ids.size());
     if (!confirmed) fetched = confirmed.error();
     if (fetched.ok() && !group_id.empty())
@@ -117,7 +116,7 @@ asio::awaitable<void> Assignment::look_up_committed() {
       } else if (!fetched) {
         make_ready(partition, problem_of(Scope::partition, fetched.error()));
       } else {
-        take_committed(partition, (*fetched)[i], event);
+        take_committed(partition, (*fetched)[i]);
       }
     }
     if (problem.empty()) continue;
@@ -128,14 +127,13 @@ asio::awaitable<void> Assignment::look_up_committed() {
   is_looking_up_committed_ = false;
 }
 
-void Assignment::take_committed(const Pointer& partition, const FetchedOffset& fetched,
-                                std::uint64_t event) {
+void Assignment::take_committed(const Pointer& partition, const FetchedOffset& fetched) {
   const std::string name = to_string(partition->stream.partition());
   if (fetched.error_code != ErrorCode::none)
     return make_ready(partition,
                       problem_of(Scope::partition, "OffsetFetch of " + name, fetched.error_code));
   const Checkpoint::Position resume =
-      partition->checkpoint->start_from({{fetched.offset, fetched.leader_epoch}, event});
+      partition->checkpoint->start_from({fetched.offset, fetched.leader_epoch});
   if (fetched.offset >= 0 && resume.offset >= fetched.offset) {
     partition->commit_floor = std::max(partition->commit_floor, fetched.offset);
     partition->committed = fetched.offset;

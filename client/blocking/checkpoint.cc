@@ -6,12 +6,11 @@
 namespace fencepost::client {
 
 // A group that has lost its offset does not undo what was committed.
-Checkpoint::Position Checkpoint::start_from(GroupOffset found) {
+Checkpoint::Position Checkpoint::start_from(Position found) {
   const std::lock_guard lock(mutex_);
-  const std::int64_t offset = found.position.offset;
+  const std::int64_t offset = found.offset;
   const bool is_news = !group_ || (offset >= 0 && offset != group_->position.offset);
-  if (group_) found.event = 0;
-  if (is_news) group_ = found;
+  if (is_news) group_ = GroupOffset{.position = found, .is_of_assignment = !group_};
   if (state_.staged) group_ = GroupOffset{group_->position, 0, true};
   if (offset >= 0 &&
       (offset == state_.staged || work_.resume.offset == nowhere || (is_news && detours_.empty())))
@@ -36,10 +35,10 @@ void Checkpoint::note_reset(std::int64_t offset) {
   if (offset < work_.resume.offset) work_.resume = {offset};
 }
 
-void Checkpoint::note_shown(GroupOffset shown) {
+void Checkpoint::note_shown(Position shown) {
   const std::lock_guard lock(mutex_);
-  if (group_) shown_ = GroupOffset{shown.position};
-  if (!group_) group_ = shown;
+  if (group_) shown_ = GroupOffset{shown};
+  if (!group_) group_ = GroupOffset{.position = shown, .is_of_assignment = true};
 }
 
 // A seek to a new offset of the group is the application's own rewind.
@@ -198,8 +197,8 @@ Checkpoint::Position Checkpoint::resume() {
 
 std::optional<std::int64_t> Checkpoint::lagging_group_offset() const {
   const std::lock_guard lock(mutex_);
-  if (!group_ || group_->event == 0 || !detours_.empty() || outcome_ == Outcome::refuted ||
-      group_->position.offset >= work_.resume.offset)
+  if (!group_ || (group_->event == 0 && !group_->is_of_assignment) || !detours_.empty() ||
+      outcome_ == Outcome::refuted || group_->position.offset >= work_.resume.offset)
     return std::nullopt;
   return group_->position.offset;
 }
@@ -223,10 +222,10 @@ bool Checkpoint::needs_check(std::uint64_t fence) const {
            group_->follows_unknown_commit));
 }
 
-bool Checkpoint::check(Position actual, std::uint64_t fence) {
+bool Checkpoint::check(Position actual, std::uint64_t event) {
   const std::lock_guard lock(mutex_);
   const bool has_moved = actual.offset >= 0 && actual.offset != group_->position.offset;
-  group_ = GroupOffset{has_moved ? actual : group_->position, fence + 1};
+  group_ = GroupOffset{has_moved ? actual : group_->position, event};
   if (has_moved) outcome_ = Outcome::refuted;
   return outcome_ != Outcome::refuted;
 }
@@ -245,7 +244,10 @@ void Checkpoint::note_abort() {
 void Checkpoint::note_commit(Position position, std::optional<std::uint64_t> fence) {
   const std::lock_guard lock(mutex_);
   if (!group_ || group_->position.offset != position.offset) state_.advanced_at = worked_at_;
-  group_ = GroupOffset{position, std::max(group_ ? group_->event : 0, fence ? *fence + 1 : 0)};
+  if (!group_) group_ = GroupOffset();
+  group_->position = position;
+  group_->follows_unknown_commit = false;
+  if (fence) group_->event = std::max(group_->event, *fence + 1);
   state_.is_claimed = false;
   outcome_ = Outcome::open;
   if (fence) state_.staged.reset();

@@ -22,11 +22,6 @@ class Checkpoint {
     std::int64_t offset = nowhere;  // or earliest_timestamp or latest_timestamp, of a seek
     std::int32_t leader_epoch = -1;
   };
-  struct GroupOffset {
-    Position position;        // the offset is -1 if the group has none
-    std::uint64_t event = 0;  // it was true after this; 0 if a deposed coordinator may have told it
-    bool follows_unknown_commit = false;
-  };
   struct Seek {
     std::int64_t target = 0;
     std::int64_t origin = nowhere;  // the position before it
@@ -54,11 +49,11 @@ class Checkpoint {
   // The consumer's calls.
 
   // Takes the lookup after an assignment or a rewind. Returns where to read, which may be nowhere.
-  Position start_from(GroupOffset found);
+  Position start_from(Position found);
   // The position was set by auto.offset.reset, or after a truncation.
   void note_reset(std::int64_t offset);
   // The application has read the group's offset, and may seek there.
-  void note_shown(GroupOffset shown);
+  void note_shown(Position shown);
   void note_seek(Seek seek);
   // A seek to an end of the log has found its offset.
   void note_found(std::int64_t offset);
@@ -79,8 +74,9 @@ class Checkpoint {
   void claim(std::uint64_t begin, std::uint64_t last_poll);
   // Whether the position rests on an offset that may be older than this fence.
   [[nodiscard]] bool needs_check(std::uint64_t fence) const;
-  // Takes the true offset after the fence. If it returns false, only a rewind allows a commit.
-  bool check(Position actual, std::uint64_t fence);
+  // Takes the offset that was true at this event. If it returns false, only a rewind allows a
+  // commit.
+  bool check(Position actual, std::uint64_t event);
   // The offset may commit, until it is replaced by nothing or note_commit() is called.
   void stage(std::optional<std::int64_t> offset);
   void note_abort();
@@ -92,6 +88,12 @@ class Checkpoint {
   [[nodiscard]] State state() const;
 
  private:
+  struct GroupOffset {
+    Position position;        // the offset is -1 if the group has none
+    std::uint64_t event = 0;  // it was true after this; 0 if a deposed coordinator may have told it
+    bool follows_unknown_commit = false;
+    bool is_of_assignment = false;  // no later reading has replaced the first one
+  };
   // A seek has led away from this work. That of the first detour rests on the group's offset.
   struct Detour {
     Work left;

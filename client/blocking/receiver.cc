@@ -156,7 +156,12 @@ void Receiver::apply(Lock& lock, Subscription::Rebalance rebalance, Instant dead
     runtime_.logger().debug("cgrp", to_string(id) + (change == Change::assigned  ? " is assigned"
                                                      : change == Change::revoked ? " is revoked"
                                                                                  : " is lost"));
-  if (change == Change::assigned) assignment_.add(partitions, true);
+  if (change == Change::assigned) {
+    // The broker that has assigned the partitions has their offsets. A separate lookup could find a
+    // deposed coordinator, whose offsets are outdated.
+    runtime_.cluster().adopt_coordinators_of(runtime_.group_cluster());
+    assignment_.add(partitions, true);
+  }
   if (change == Change::lost) {
     if (auto_commit_at_ && !assignment_.positions(true).empty())
       it.commit_failure = lost_before_commit();

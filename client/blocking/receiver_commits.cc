@@ -146,12 +146,11 @@ Failure Receiver::committed(Lock& lock, const TopicPartition& partition, std::in
   const Instant begin = runtime_.now();
   const Instant deadline = begin + settings_.api_timeout;
   const auto found = std::make_shared<std::int64_t>(offset);
-  const std::uint64_t event = assignment_.reading_event();
   const auto result = runtime_.await(lock, committer_.read(partition, found, deadline), deadline);
   offset = *found;
   if (const Assignment::Partition* assigned = assignment_.find(partition);
       assigned && result && !*result)
-    assigned->checkpoint->note_shown({{offset}, event});
+    assigned->checkpoint->note_shown({offset});
   return result ? *result : runtime_.timed_out("OffsetFetch got no response in time", begin);
 }
 

@@ -86,6 +86,7 @@ asio::awaitable<ProducerOutcome> Sender::stage(GroupMetadata member,
   if (unfenced.empty())
     co_return co_await producer_.commit_offsets(std::move(member), std::move(offsets));
   const std::string group_id = member.group_id;
+  const std::uint64_t event = std::max(runtime_.host().event_number(), fence_event_ + 1);
   ProducerOutcome outcome = co_await read_group(group_id, unfenced);
   const auto witness = runtime_.cluster().known_coordinator(CoordinatorType::group, group_id);
   if (outcome.ok())
@@ -97,7 +98,7 @@ asio::awaitable<ProducerOutcome> Sender::stage(GroupMetadata member,
     co_return outcome;
   }
   for (const PartitionOffset& it : unfenced) {
-    if (it.checkpoint->check(it.position, fence_event_)) continue;
+    if (it.checkpoint->check(it.position, event)) continue;
     outcome.verdict = Verdict::abort;
     outcome.text = "the consumer read the offset of " + to_string(it.partition) +
                    " before Producer::init(), before another consumer's commit or from a deposed "

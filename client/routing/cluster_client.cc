@@ -270,6 +270,10 @@ std::optional<Address> ClusterClient::known_coordinator(CoordinatorType type,
   return found == coordinators_.end() ? std::nullopt : std::optional(found->second);
 }
 
+void ClusterClient::adopt_coordinators_of(const ClusterClient& other) {
+  for (const auto& [key, address] : other.coordinators_) coordinators_[key] = address;
+}
+
 protocol::Codecs& ClusterClient::batch_codecs() {
   if (batch_codecs_ == nullptr) batch_codecs_ = std::make_shared<protocol::Codecs>();
   return *batch_codecs_;

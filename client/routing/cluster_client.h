@@ -97,6 +97,8 @@ class ClusterClient {
   Task<std::optional<Address>> ask_for_coordinator(CoordinatorType type, std::string key,
                                                    std::string* problem);
   std::optional<Address> known_coordinator(CoordinatorType type, const std::string& key) const;
+  // Replaces the known coordinators with those that `other` knows for the same keys.
+  void adopt_coordinators_of(const ClusterClient& other);
   // Notes that this broker has responded as the partition's leader in that epoch or a later one.
   // Metadata of an earlier epoch is ignored from then on.
   void confirm_leader(const TopicPartition& partition, const Connection& broker,

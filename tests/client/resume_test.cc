@@ -226,6 +226,51 @@ TEST_CASE_METHOD(ResumeScene, "A deposed coordinator makes nothing commit twice"
   });
 }
 
+TEST_CASE_METHOD(ResumeScene, "A new member does not rely on a deposed coordinator", "[resume]") {
+  const std::string protocol = GENERATE("group.protocol=classic", "group.protocol=consumer");
+  const bool looks_up_again = GENERATE(false, true);
+  // Without an old offset, auto.offset.reset=latest would skip records instead of repeating them.
+  const bool has_old_offset = GENERATE(false, true);
+  CAPTURE(protocol, looks_up_again, has_old_offset);
+  play([&] {
+    write(numbers_below(8));
+    place_coordinator();
+    LoopInstance old(loop_options({"request.timeout.ms=1000"}));
+    LoopInstance next(
+        loop_options({protocol, "auto.offset.reset=latest", "transactional.id=next"}));
+    must(next.producer.init());
+    must(old.consumer.assign({one_0}));
+    if (has_old_offset) copy_batch(old);
+    std::int64_t outdated = 0;
+    must(next.consumer.committed(one_0, outdated));
+    depose();
+    old.open();
+    // It aborts if it has checked the offset at the deposed coordinator.
+    if (!old.producer.commit()) must(old.abort()), copy_batch(old);
+
+    // Only the deposed broker returns offsets, so the retries end up there.
+    for (const int broker : {2, 3})
+      if (looks_up_again)
+        cluster().faults().add({.action = FaultAction::error,
+                                .api_key = ApiKey::offset_fetch,
+                                .to_broker = broker,
+                                .count = -1,
+                                .error = ErrorCode::not_coordinator});
+    must(next.consumer.subscribe({"one"}, {[&](auto&) { must(next.consumer.pause(one_0)); }}));
+    await_partitions(next.consumer);
+    poll_for(5s, {&next.consumer});
+    const std::int64_t start = looks_up_again ? (has_old_offset ? 2 : 8) : (has_old_offset ? 4 : 2);
+    REQUIRE(next.consumer.position(one_0) == start);
+
+    cluster().faults().clear();
+    cluster().heal_all(now());
+    write({"8"});
+    must(next.consumer.resume(one_0));
+    copy_rest(next);
+    CHECK(copies() == numbers_below(9));
+  });
+}
+
 TEST_CASE_METHOD(ResumeScene, "A seek inside a batch keeps the check of the fence", "[resume]") {
   play([&] {
     write(numbers_below(4));

@@ -153,6 +153,19 @@ void add_deployment(Plan& plan) {
   }
 }
 
+void depose_coordinator(Script& script, Dice& dice) {
+  const int broker = dice.between(1, broker_count);
+  script.append({.kind = FaultKind::elect,
+                 .start = milliseconds(1'000),
+                 .broker = broker,
+                 .topic = "__consumer_offsets",
+                 .partition = 0});
+  script.append({.kind = FaultKind::isolate_broker,
+                 .start = milliseconds(dice.between(2'000, 4'000)),
+                 .duration = std::chrono::seconds(20),
+                 .broker = broker});
+}
+
 // An isolated broker goes on answering the consumer, which only reads, while the producer's writes
 // fail and make it find the successor. So the two have different views of the cluster.
 void vary_transaction_loops(Plan& plan) {
@@ -166,17 +179,30 @@ void vary_transaction_loops(Plan& plan) {
     if (dice.one_in(3)) it.settings["enable.auto.offset.store"] = "false";
     it.assigns = may_assign && !dice.one_in(3);
     if (it.assigns) it.settings.erase("group.instance.id");
-    if (!dice.one_in(it.assigns ? 2 : 8)) continue;
-    const int broker = dice.between(1, broker_count);
-    script.append({.kind = FaultKind::elect,
-                   .start = milliseconds(1'000),
-                   .broker = broker,
-                   .topic = "__consumer_offsets",
-                   .partition = 0});
-    script.append({.kind = FaultKind::isolate_broker,
-                   .start = milliseconds(dice.between(2'000, 4'000)),
-                   .duration = std::chrono::seconds(20),
-                   .broker = broker});
+    if (dice.one_in(it.assigns ? 2 : 8)) depose_coordinator(script, dice);
+  }
+}
+
+// Relays restart after the new coordinator has accepted commits. A new process has not seen the
+// deposed broker leave the cluster, so it may ask that broker for the coordinator and the offsets.
+void add_restarts_after_deposal(Plan& plan) {
+  Script& script = plan.script;
+  Dice dice(script.seed, "restarts after deposal");
+  if (std::ranges::count(plan.programs, Role::relay, &Program::role) == 0 ||
+      script.has(FaultKind::crash_broker, FaultKind::elect) || !dice.one_in(4))
+    return;
+  depose_coordinator(script, dice);
+  script.faults.back().duration = std::chrono::seconds(40);
+  for (const Program& it : plan.programs) {
+    if (it.role != Role::relay) continue;
+    for (int ms = dice.between(8'000, 12'000); ms < 32'000; ms += dice.between(4'000, 12'000)) {
+      Fault fault{.kind = FaultKind::terminate, .start = milliseconds(ms), .process = it.name};
+      script.append(fault);
+      // The client then looks the coordinator up again.
+      fault.kind = FaultKind::lose_response;
+      fault.trigger = protocol::ApiKey::offset_fetch;
+      if (dice.one_in(2)) script.append(fault);
+    }
   }
 }
 
@@ -263,6 +289,7 @@ Plan draw_plan(std::uint64_t seed, const std::string& prefix) {
     if (seed % 50 == 43 && it.role != Role::producer && it.role != Role::transactor)
       plan.script.append(draw_read_refusal(seed, it.name));
   if (seed % 10 == 5) add_long_outages(plan);
+  add_restarts_after_deposal(plan);
   add_calm_faults(plan);
   // Replication takes a third of a run's CPU time, and matters little while no leader changes.
   if (!plan.script.has(FaultKind::crash_broker, FaultKind::elect) &&
