@@ -242,6 +242,11 @@ Task<std::shared_ptr<Connection>> ClusterClient::coordinator_of(CoordinatorType 
     Result<std::optional<Address>> found = co_await ask_for_coordinator(type, key, &problem);
     if (!found) co_return found.error();
     if (found->has_value()) {
+      // Until the metadata shows that it is back, every request would look it up again.
+      if (metadata_->has_departed(**found, clock_.now())) {
+        std::vector<std::string> no_topics;
+        (void)co_await look_up(std::move(no_topics));
+      }
       if (*found == doubted) try_last(to_string(candidates().front()));  // it may know no better
       coordinators_[wanted] = **found;
       break;
