@@ -114,8 +114,11 @@ asio::awaitable<void> ProducePipeline::add_partitions(std::shared_ptr<ProducePip
     TopicPartition refused = partitions.front();
     const ErrorCode code = response.ok() ? refusal_in(*response, &refused) : ErrorCode::none;
     if (response.ok() && code == ErrorCode::none) {
-      for (const TopicPartition& partition : partitions)
-        self->queues_.at(partition)->is_added = true;
+      for (const TopicPartition& partition : partitions) {
+        Queue& queue = *self->queues_.at(partition);
+        queue.is_added = true;
+        queue.added_topic_id = self->cluster_.topic_id(partition.topic);
+      }
       break;
     }
     const Instant now = self->cluster_.clock().now();

@@ -248,8 +248,14 @@ void ProducePipeline::pump() {
       std::exchange(seen_changes_, cluster_.leader_changes()) != cluster_.leader_changes();
   for (auto& [partition, queue] : queues_) {
     if (queue->numbering.gap != Gap::none) close_gap(*queue);
+    if (!has_news) continue;
+    // A recreated topic has no marker that could fence an expired transaction, and a leader before
+    // Kafka 3.6 does not ask the coordinator. So the client does, by adding the partition again.
+    if (queue->added_topic_id.is_zero()) queue->added_topic_id = cluster_.topic_id(partition.topic);
+    if (cluster_.metadata().is_recreated(partition.topic, queue->added_topic_id))
+      queue->is_added = false;
     // A deposed leader that is cut off may respond with errors that ask for no lookup.
-    if (!has_news || queue->leader == nullptr) continue;
+    if (queue->leader == nullptr) continue;
     const std::optional<Leader> known = cluster_.known_leader(partition);
     if (!known || to_string(known->address) == queue->leader->address()) continue;
     queue->leader = nullptr;

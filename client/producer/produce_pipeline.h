@@ -134,6 +134,7 @@ class ProducePipeline : public std::enable_shared_from_this<ProducePipeline> {
     bool is_looking = false;          // for the leader
     bool needs_fresh_lookup = false;  // and not from memory
     bool is_added = false;            // by AddPartitionsToTxn
+    Uuid added_topic_id;              // zero until it is known
     bool has_begun = false;           // the leader has a batch of this transaction
     bool is_repeating = false;        // one at a time until the repeated one is in
     int in_flight = 0;
