@@ -37,7 +37,14 @@ Task<FoundStart> OffsetLister::find_start(TopicPartition partition, std::int64_t
                                           bool fresh_lookup) {
   CallOptions call;
   call.fresh_lookup = fresh_lookup || refusing_epoch;
-  const Result<Leader> leader = co_await cluster_.find_leader(partition, call);
+  Result<Leader> leader = co_await cluster_.find_leader(partition, call);
+  // A deposed leader refuses the offsets that its successor has written, and still names itself.
+  // After a response that repeats a doubted leader, the next lookup goes to another broker.
+  constexpr std::size_t witnesses_max = 3;
+  for (std::size_t asked = 1; asked < std::min(cluster_.brokers().size(), witnesses_max); ++asked) {
+    if (!leader || leader->epoch < 0 || leader->epoch != refusing_epoch) break;
+    leader = co_await cluster_.find_leader(partition, call);
+  }
   if (!leader) co_return leader.error();
   const Result<ListedOffset> listed = co_await list(partition, *leader, timestamp);
   if (!listed) co_return listed.error();

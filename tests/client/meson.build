@@ -73,8 +73,15 @@ client_simulation = executable('client_simulation', files(
 ), override_options: hardly_optimised, dependencies: [simulated_clients])
 test('client simulation of a start whose new topics delayed replication', client_simulation,
   args: ['seed=7705689', 'runs=1', 'faults=0'], timeout: 120)
-test('client simulation of retries=0 and a request that was never sent', client_simulation,
-  args: ['seed=41004161', 'runs=1', 'faults=0'], timeout: 120, suite: 'libraries')
+foreach name, run : {
+  'retries=0 and a request that was never sent': ['seed=41004161', 'faults=0'],
+  'commits to a coordinator that has just restarted': ['seed=43007227', 'faults=0,5,8'],
+  'an offset that a deposed leader finds out of range': ['seed=43007496'],
+  'a transaction that expires while its topic is recreated': ['seed=44000598', 'faults=0,1,2,4'],
+}
+  test('client simulation of ' + name, client_simulation, args: run + ['runs=1'], timeout: 120,
+    suite: 'libraries')
+endforeach
 foreach name, seed : {
   'waits to decompress': '300544360',
   'returns to the fetch session': '839983720',

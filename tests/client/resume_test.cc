@@ -271,6 +271,22 @@ TEST_CASE_METHOD(ResumeScene, "A new member does not rely on a deposed coordinat
   });
 }
 
+TEST_CASE_METHOD(ResumeScene, "A deposed leader does not cause an offset reset", "[resume]") {
+  play([&] {
+    write({"0", "1"});
+    (void)cluster().elect("one", 0, minibroker::Election::clean, 1, now());
+    depose();
+    Producer producer(options({"bootstrap.servers=" + servers()[1]}));
+    for (const char* it : {"2", "3", "4"}) producer.send("one", it, it);
+    must(producer.close());
+
+    Consumer consumer(options({"bootstrap.servers=" + servers()[0]}));
+    must(consumer.assign({one_0}));
+    must(consumer.seek(one_0, 4));
+    CHECK(read(consumer) == Strings{"4"});
+  });
+}
+
 TEST_CASE_METHOD(ResumeScene, "A seek inside a batch keeps the check of the fence", "[resume]") {
   play([&] {
     write(numbers_below(4));
