@@ -121,6 +121,11 @@ asio::awaitable<void> ProducePipeline::add_partitions(std::shared_ptr<ProducePip
       }
       break;
     }
+    // The topic may have been recreated with fewer partitions, which later records must not get.
+    if (is_missing(code)) {
+      std::vector<std::string> topics(1, refused.topic);
+      (void)co_await self->cluster_.look_up(std::move(topics));
+    }
     const Instant now = self->cluster_.clock().now();
     const std::optional<Instant> again =
         response.ok() ? backoff.after(code, now) : backoff.after(response.error(), now);
