@@ -1,7 +1,5 @@
 #include "client/blocking/committer.h"
 
-#include "client/group/offset_topics.h"
-
 namespace fencepost::client {
 
 using protocol::ErrorCode;
@@ -96,7 +94,7 @@ Task<protocol::OffsetCommitResponse> Committer::commit_once(
   const auto is_removed = [&member] { return member && member().generation == unknown_generation; };
   if (!is_removed()) {
     const Result<void> prepared =
-        co_await prepare_commit(cluster, group_.options().group_id, offsets, call);
+        co_await prepare_commit(cluster, group_.options().group_id, offsets, call, assigned_);
     if (!prepared) co_return prepared.error();
   }
   protocol::OffsetCommitResponse refusals;

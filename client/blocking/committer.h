@@ -3,6 +3,7 @@
 
 #include "client/blocking/runtime.h"
 #include "client/group/offset_reader.h"
+#include "client/group/offset_topics.h"
 
 namespace fencepost::client {
 
@@ -11,8 +12,9 @@ class Committer {
   // Who commits, asked before each attempt. Empty for a consumer that has not subscribed.
   using Member = std::function<GroupMetadata()>;
 
-  explicit Committer(Runtime& runtime)
+  Committer(Runtime& runtime, PartitionSource assigned)
       : runtime_(runtime),
+        assigned_(std::move(assigned)),
         group_(runtime.cluster(), runtime.settings().receiver.membership.member) {}
 
   // An offset whose topic is gone fails the commit, but does not keep the others from being stored.
@@ -27,6 +29,7 @@ class Committer {
   [[nodiscard]] RetryPolicy policy(const char* step, Instant deadline) const;
 
   Runtime& runtime_;
+  PartitionSource assigned_;
   GroupMember group_;                                // never joins
   std::map<TopicPartition, Instant> missing_since_;  // so that only one commit waits for each
 };

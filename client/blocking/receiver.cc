@@ -33,7 +33,7 @@ Receiver::Receiver(Runtime& runtime)
     : runtime_(runtime),
       settings_(runtime.settings().receiver),
       assignment_(runtime),
-      committer_(runtime) {
+      committer_(runtime, [this] { return assignment_.partitions(); }) {
   runtime.host().note_receiver(*this, runtime.settings());
   if (settings_.auto_commit_interval)
     auto_commit_at_ = runtime.now() + *settings_.auto_commit_interval;

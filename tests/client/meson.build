@@ -78,6 +78,8 @@ foreach name, run : {
   'commits to a coordinator that has just restarted': ['seed=43007227', 'faults=0,5,8'],
   'an offset that a deposed leader finds out of range': ['seed=43007496'],
   'a transaction that expires while its topic is recreated': ['seed=44000598', 'faults=0,1,2,4'],
+  'transactions to a topic that is recreated with fewer partitions': ['seed=44020333', 'faults=0,4'],
+  'commits that each add one of 200 topics': ['seed=44015388', 'faults=0,2'],
 }
   test('client simulation of ' + name, client_simulation, args: run + ['runs=1'], timeout: 120,
     suite: 'libraries')
