@@ -18,7 +18,7 @@ Task<void> confirm_topic_ids(ClusterClient& cluster, const std::vector<TopicPart
   if (upcoming)
     for (TopicPartition& it : upcoming()) topics.push_back(std::move(it.topic));
   std::ranges::sort(topics);
-  topics.erase(std::ranges::unique(topics).begin(), topics.end());
+  topics.erase(std::unique(topics.begin(), topics.end()), topics.end());
   co_return co_await cluster.look_up(std::move(topics));
 }
 
