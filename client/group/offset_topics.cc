@@ -1,7 +1,5 @@
 #include "client/group/offset_topics.h"
 
-#include <algorithm>
-
 namespace fencepost::client {
 
 Task<void> confirm_topic_ids(ClusterClient& cluster, const std::vector<TopicPartition>& partitions,
@@ -17,8 +15,6 @@ Task<void> confirm_topic_ids(ClusterClient& cluster, const std::vector<TopicPart
   if (!is_any_old) co_return Result<void>();
   if (upcoming)
     for (TopicPartition& it : upcoming()) topics.push_back(std::move(it.topic));
-  std::ranges::sort(topics);
-  topics.erase(std::unique(topics.begin(), topics.end()), topics.end());
   co_return co_await cluster.look_up(std::move(topics));
 }
 

@@ -36,6 +36,7 @@ Task<ClusterClient::SharedMetadata> ClusterClient::join_round(std::vector<std::s
     co_await round->done.wait();
     co_return round->outcome;
   }
+  const bool has_duplicates = topics.size() != round->topics.size();
   // close() takes the round away.
   while (next_round_ == round) {
     Instant start = round->start;
@@ -48,7 +49,7 @@ Task<ClusterClient::SharedMetadata> ClusterClient::join_round(std::vector<std::s
   if (next_round_ == round) {
     last_round_ = std::exchange(next_round_, nullptr);
     round->start = clock_.now();
-    if (topics.size() != round->topics.size())
+    if (has_duplicates || topics.size() != round->topics.size())
       topics.assign(round->topics.begin(), round->topics.end());
     // A request allows the creation of all its topics, or of none.
     const bool creates_all = !topics.empty() && round->creatable == round->topics;
