@@ -3,6 +3,8 @@ client_sources = files(
   'network/address.cc',
   'group/classic_membership.cc',
   'routing/cluster_client.cc',
+  'routing/cluster_confirmation.cc',
+  'routing/named_coordinator.cc',
   'settings/configuration.cc',
   'network/connection.cc',
   'group/consumer_membership.cc',

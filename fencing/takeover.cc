@@ -33,7 +33,8 @@ Task<client::FetchedOffset> fetch_stable_offset(client::ClusterClient& cluster,
   reading.retries.backoff_first = milliseconds(5);
   reading.retries.repeat_unknown_outcome = true;
   reading.retries.should_stop = options.recovery.should_stop;
-  reading.doubts_coordinator = doubts_coordinator;
+  // A deposed coordinator may have no offset, and a start at the end would then skip input.
+  reading.confirms_coordinator = doubts_coordinator || options.starts_at_end;
   bool is_warned = false;
   reading.on_unstable = [&] {
     if (std::exchange(is_warned, true)) return;

@@ -77,7 +77,9 @@ asio::awaitable<void> Assignment::look_up_committed() {
   const std::string group_id = settings_.membership.member.group_id;
   Backoff backoff({.backoff_first = milliseconds(5), .backoff_max = milliseconds(500)},
                   runtime_.now(), cluster.seed());
-  for (CallOptions call;;) {
+  // A deposed coordinator may have no offset. That only repeats records if the reset is `earliest`.
+  CallOptions call{.confirms_coordinator = settings_.offset_reset != OffsetReset::earliest};
+  while (true) {
     std::vector<TopicPartition> ids;
     std::vector<std::pair<Pointer, std::uint64_t>> waiting;
     for (const auto& [id, partition] : partitions_) {

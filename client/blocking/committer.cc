@@ -121,8 +121,8 @@ Task<protocol::OffsetCommitResponse> Committer::commit_once(
 asio::awaitable<Failure> Committer::read(TopicPartition partition,
                                          std::shared_ptr<std::int64_t> offset, Instant deadline) {
   const Attempt<std::vector<FetchedOffset>> attempt = [&](bool fresh_lookup) {
-    return read_stable_offsets(runtime_.cluster(), group_, {partition},
-                               {.fresh_lookup = fresh_lookup, .deadline = deadline});
+    return read_confirming_absence(runtime_.cluster(), group_, {partition},
+                                   {.fresh_lookup = fresh_lookup, .deadline = deadline});
   };
   const auto code_of = [](const std::vector<FetchedOffset>& it) { return it.front().error_code; };
   const RetryPolicy retries = policy("OffsetFetch", deadline);

@@ -1,5 +1,6 @@
 #include "client/group/offset_reader.h"
 
+#include <algorithm>
 #include <map>
 
 #include "client/group/offset_topics.h"
@@ -41,6 +42,20 @@ Task<std::vector<FetchedOffset>> read_stable_offsets(ClusterClient& cluster, Gro
   return ask_for_offsets(cluster, group, std::move(partitions), true, call);
 }
 
+Task<std::vector<FetchedOffset>> read_confirming_absence(ClusterClient& cluster, GroupMember& group,
+                                                         std::vector<TopicPartition> partitions,
+                                                         CallOptions call) {
+  Result<std::vector<FetchedOffset>> offsets =
+      co_await read_stable_offsets(cluster, group, partitions, call);
+  const auto is_absent = [](const FetchedOffset& it) {
+    return it.error_code == protocol::ErrorCode::none && it.offset < 0;
+  };
+  if (!offsets || std::ranges::none_of(*offsets, is_absent)) co_return offsets;
+  call.fresh_lookup = false;
+  call.confirms_coordinator = true;
+  co_return co_await read_stable_offsets(cluster, group, std::move(partitions), call);
+}
+
 protocol::ErrorCode first_offset_error(const std::vector<FetchedOffset>& offsets) {
   for (const FetchedOffset& it : offsets)
     if (it.error_code != protocol::ErrorCode::none) return it.error_code;
@@ -53,8 +68,9 @@ Task<std::vector<FetchedOffset>> read_offsets(ClusterClient& cluster,
   options.group_id = reading.group_id;
   GroupMember group(cluster, std::move(options));
   const Attempt<std::vector<FetchedOffset>> attempt = [&](bool fresh_lookup) {
-    return ask_for_offsets(cluster, group, reading.partitions, reading.is_stable,
-                           {.fresh_lookup = fresh_lookup || reading.doubts_coordinator});
+    return ask_for_offsets(
+        cluster, group, reading.partitions, reading.is_stable,
+        {.fresh_lookup = fresh_lookup, .confirms_coordinator = reading.confirms_coordinator});
   };
   const auto code_of = [&reading](const std::vector<FetchedOffset>& offsets) {
     const protocol::ErrorCode code = first_offset_error(offsets);

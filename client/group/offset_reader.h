@@ -16,6 +16,10 @@ namespace fencepost::client {
 Task<std::vector<FetchedOffset>> read_stable_offsets(ClusterClient& cluster, GroupMember& group,
                                                      std::vector<TopicPartition> partitions,
                                                      CallOptions call);
+// The same, but a partition is without an offset only if a confirmed coordinator says so.
+Task<std::vector<FetchedOffset>> read_confirming_absence(ClusterClient& cluster, GroupMember& group,
+                                                         std::vector<TopicPartition> partitions,
+                                                         CallOptions call);
 protocol::ErrorCode first_offset_error(const std::vector<FetchedOffset>& offsets);
 
 struct OffsetReading {
@@ -23,7 +27,7 @@ struct OffsetReading {
   std::vector<TopicPartition> partitions;
   RetryPolicy retries = {};
   bool is_stable = true;  // false: an offset that a transaction is about to replace will do
-  bool doubts_coordinator = false;         // each attempt looks it up anew
+  bool confirms_coordinator = false;       // as in CallOptions
   std::function<void()> on_unstable = {};  // after each attempt that meets an open transaction
 };
 

@@ -8,8 +8,8 @@
 #include <set>
 #include "client/network/event.h"
 #include "client/routing/explained.h"
+#include "client/routing/named_coordinator.h"
 #include "client/routing/retry.h"
-#include "protocol/messages/find_coordinator.h"
 #include "protocol/records/codecs.h"
 
 namespace fencepost::client {
@@ -187,33 +187,18 @@ Task<Leader> ClusterClient::find_leader(TopicPartition partition, CallOptions op
 Task<std::optional<Address>> ClusterClient::ask_for_coordinator(CoordinatorType type,
                                                                 std::string key,
                                                                 std::string* problem) {
-  const auto takes_lists = [](const Connection& broker) {
-    return broker.versions_of(ApiKey::find_coordinator).last >= 4;
+  const std::function<Task<NamedCoordinator>(Connection&)> ask = [&](Connection& broker) {
+    return coordinator_named_by(broker, type, key);
   };
-  const std::function<Task<protocol::FindCoordinatorResponse>(Connection&)> ask =
-      [&](Connection& broker) {
-        protocol::FindCoordinatorRequest request;
-        request.key_type = static_cast<std::int8_t>(type);
-        (takes_lists(broker) ? request.coordinator_keys.emplace_back() : request.key) = key;
-        return broker.call(std::move(request));
-      };
   std::shared_ptr<Connection> broker;
-  Result<protocol::FindCoordinatorResponse> response = co_await ask_any(ask, &broker);
+  Result<NamedCoordinator> response = co_await ask_any(ask, &broker);
   if (!response) {
     if (!is_worth_asking_again(response.error())) co_return response.error();
     *problem = response.error().text;
     co_return std::optional<Address>();
   }
-  ErrorCode code = response->error_code;
-  Address address{response->host, response->port};
-  if (takes_lists(*broker)) {
-    if (response->coordinators.empty())
-      co_return Error{ErrorKind::malformed, "FindCoordinator returned no coordinator for " + key};
-    const auto& coordinator = response->coordinators.front();
-    code = coordinator.error_code;
-    address = Address{coordinator.host, coordinator.port};
-  }
-  if (code == ErrorCode::none) co_return std::optional<Address>(std::move(address));
+  const ErrorCode code = response->error_code;
+  if (code == ErrorCode::none) co_return std::optional<Address>(response->address);
   *problem = why_no_coordinator(type, code);
   try_last(broker->address());
   if (protocol::is_retriable(code)) co_return std::optional<Address>();
@@ -266,6 +251,10 @@ Task<std::shared_ptr<Connection>> ClusterClient::coordinator_of(CoordinatorType 
   Result<std::shared_ptr<Connection>> connection =
       co_await connection_to(address, Purpose::coordination, options.own_connection);
   if (!connection) coordinators_.erase(wanted);
+  if (connection.ok() && options.confirms_coordinator) {
+    const Result<void> confirmed = co_await confirm_coordinator(wanted, address, **connection);
+    if (!confirmed) co_return confirmed.error();
+  }
   co_return connection;
 }
 

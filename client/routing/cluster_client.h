@@ -151,6 +151,7 @@ class ClusterClient {
   bool has_reached_cluster() const;
 
  private:
+  struct Confirmation;
   struct Opening;
   struct Slot;
   struct MetadataRound;
@@ -165,11 +166,15 @@ class ClusterClient {
                          std::shared_ptr<Connection>* responder);
   Task<SharedMetadata> join_round(std::vector<std::string> topics, Instant latest, bool creates);
   Task<protocol::MetadataResponse> ask_for_metadata(TopicNames topics, bool creates = false);
+  Task<void> confirm_coordinator(const CoordinatorKey& key, const Address& address,
+                                 Connection& coordinator);
+  Task<void> ask_witnesses(const CoordinatorKey& key, const Address& address,
+                           Connection& coordinator);
   Error note_connect_failure(Error error, const std::vector<Address>& servers, Instant began);
   Interruption new_interruption();
   void note_throttling(const std::string& broker, Duration throttle_time);
   void doubt_leader(const TopicPartition& partition);
-  // Connects to one of the servers. There are several only if the transport has a directory.
+  // Connects to one of the servers. A transport without a directory tries only the first.
   Task<std::shared_ptr<Connection>> open(std::vector<Address> servers);
   // The first of candidates() that is alive, without waiting long for dead ones.
   Task<std::shared_ptr<Connection>> search_for_broker();
@@ -195,6 +200,7 @@ class ClusterClient {
   std::weak_ptr<MetadataRound> last_round_;
   Instant next_refresh_ = clock_.now() + options_.metadata_max_age;
   std::map<CoordinatorKey, Address> coordinators_;
+  std::map<CoordinatorKey, std::shared_ptr<Confirmation>> confirmations_;
   std::map<SlotKey, std::shared_ptr<Slot>> slots_;
   std::vector<std::weak_ptr<Connection>> own_connections_;
   std::vector<std::string> failed_;  // "host:port", who failed last at the end

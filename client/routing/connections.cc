@@ -118,6 +118,7 @@ bool ClusterClient::has_reached_cluster() const {
 void ClusterClient::close() {
   ++closings_;
   next_round_ = nullptr;
+  confirmations_.clear();
   for (auto& [key, slot] : slots_) slot->close();
   for (const auto& own : own_connections_)
     if (const std::shared_ptr<Connection> connection = own.lock()) connection->close();

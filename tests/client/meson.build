@@ -108,6 +108,7 @@ test('client in virtual time', executable('virtual_time_test', files(
   'commits_test.cc',
   'compression_test.cc',
   'error_reactions_test.cc',
+  'deposed_coordinator_test.cc',
   'failed_batch_test.cc',
   'operations_test.cc',
   'porting_test.cc',

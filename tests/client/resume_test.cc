@@ -231,13 +231,14 @@ TEST_CASE_METHOD(ResumeScene, "A new member does not rely on a deposed coordinat
   const bool looks_up_again = GENERATE(false, true);
   // Without an old offset, auto.offset.reset=latest would skip records instead of repeating them.
   const bool has_old_offset = GENERATE(false, true);
-  CAPTURE(protocol, looks_up_again, has_old_offset);
+  const std::string reset = GENERATE("earliest", "latest");
+  CAPTURE(protocol, looks_up_again, has_old_offset, reset);
   play([&] {
     write(numbers_below(8));
     place_coordinator();
     LoopInstance old(loop_options({"request.timeout.ms=1000"}));
     LoopInstance next(
-        loop_options({protocol, "auto.offset.reset=latest", "transactional.id=next"}));
+        loop_options({protocol, "auto.offset.reset=" + reset, "transactional.id=next"}));
     must(next.producer.init());
     must(old.consumer.assign({one_0}));
     if (has_old_offset) copy_batch(old);
@@ -259,8 +260,9 @@ TEST_CASE_METHOD(ResumeScene, "A new member does not rely on a deposed coordinat
     must(next.consumer.subscribe({"one"}, {[&](auto&) { must(next.consumer.pause(one_0)); }}));
     await_partitions(next.consumer);
     poll_for(5s, {&next.consumer});
-    const std::int64_t start = looks_up_again ? (has_old_offset ? 2 : 8) : (has_old_offset ? 4 : 2);
-    REQUIRE(next.consumer.position(one_0) == start);
+    std::int64_t start = has_old_offset ? 4 : 2;
+    if (looks_up_again) start = reset == "latest" ? -1 : start - 2;
+    REQUIRE(next.consumer.position(one_0).value_or(-1) == start);
 
     cluster().faults().clear();
     cluster().heal_all(now());

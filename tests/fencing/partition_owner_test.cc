@@ -3,6 +3,7 @@
 #include "fencing/partition_owner.h"
 
 #include "fencing/example/tally.h"
+#include "fencing/takeover.h"
 #include "tests/fencing/owner_world.h"
 #include "tests/fencing/recovery_text.h"
 
@@ -126,6 +127,37 @@ TEST_CASE("A takeover believed a leader that was cut off, and missed what was wr
 
   const auto second = world.owner(successor);
   CHECK(text_of(world.take_over(*second).recovery) == "k0=w");
+}
+
+TEST_CASE("A takeover does not start at the end because of a deposed coordinator", "[fencing]") {
+  using minibroker::sim::Party;
+  OwnerWorld world("4.4", std::chrono::microseconds(500), 3);
+  world.unattended_session_timeout = std::chrono::minutes(5);
+  Member member(world, "member");
+  member.join();
+  for (const auto& it : world.brokers().partitions(0))
+    world.brokers().elect(it.topic, it.index, minibroker::Election::clean,
+                          it.topic == "__consumer_offsets" ? 1 : 2, world.now());
+  world.world->advance(std::chrono::seconds(1));
+  Member successor(world, "successor");
+  REQUIRE(world.run(successor.data.coordinator_of(client::CoordinatorType::group, "g")).ok());
+  for (const Party& party :
+       {Party::controller(), Party::broker(2), Party::broker(3), Party::client("member")})
+    world.brokers().cut(Party::broker(1), party, world.now());
+  world.world->advance(std::chrono::seconds(20));
+  const client::Attempt<protocol::OffsetCommitResponse> commit = [&member](bool fresh_lookup) {
+    return member.group.offset_commit({{{"in", 0}, 3}}, {.call = {.fresh_lookup = fresh_lookup}});
+  };
+  const client::RetryPolicy retries{.time_max = std::chrono::minutes(3),
+                                    .repeat_unknown_outcome = true};
+  REQUIRE(world.run(client::run_with_retries(member.client.clock(), retries, 1, commit)).ok());
+  REQUIRE(world.group_offset() == 3);
+
+  const PartitionOwnerOptions options{
+      .group_id = "g", .input = {"in", 0}, .snapshots = {"state", 0}, .starts_at_end = true};
+  const Result<TakenOver> taken = world.run(read_partition_state(successor.data, options));
+  REQUIRE(taken.ok());
+  CHECK(taken->position.offset == 3);
 }
 
 TEST_CASE("Stale metadata led a takeover back to a deposed leader", "[fencing]") {
