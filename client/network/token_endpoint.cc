@@ -147,16 +147,21 @@ Result<BearerToken> request_until_stopped(const TokenEndpoint& endpoint, const H
                                           const TokenRequest& request) {
   const auto result = std::make_shared<std::promise<Result<BearerToken>>>();
   std::future<Result<BearerToken>> future = result->get_future();
-  const bool has_begun = start_detached([=] {
+  std::thread thread = start_thread([=] {
     try {
       result->set_value(request_token(endpoint, target, request));
     } catch (...) {
       result->set_exception(std::current_exception());
     }
   });
-  if (!has_begun) return request_token(endpoint, target, request);
-  while (!request.stop.stop_requested())
-    if (future.wait_for(milliseconds(10)) == std::future_status::ready) return future.get();
+  if (!thread.joinable()) return request_token(endpoint, target, request);
+  while (!request.stop.stop_requested()) {
+    if (future.wait_for(milliseconds(10)) != std::future_status::ready) continue;
+    // The thread frees its OpenSSL state as it ends, which must not race with the process's exit.
+    thread.join();
+    return future.get();
+  }
+  thread.detach();
   return Error{ErrorKind::cannot_connect,
                "no response from the token endpoint " + to_string(target.address)};
 }
