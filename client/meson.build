@@ -62,6 +62,7 @@ client_sources += files(
   'settings/readers.cc',
   'settings/sasl_settings.cc',
   'settings/settings.cc',
+  'system/process_limits.cc',
   'text/text_file.cc',
   'settings/tls_settings.cc',
 )

@@ -45,7 +45,6 @@ fencing_sources = files(
   'partition/topic_watch.cc',
   'partition/workers.cc',
   'runtime/memory_watch.cc',
-  '../tools/process/memory_use.cc',
   'runtime/processor.cc',
   'runtime/settings.cc',
   'runtime/test_driver.cc',

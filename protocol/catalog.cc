@@ -96,7 +96,8 @@ std::vector<MessageType> collect() {
 }  // namespace
 
 std::span<const MessageType> message_types() {
-  static const std::vector<MessageType> types = collect();
+  // Never destroyed, because a global client still logs its requests at exit.
+  static const auto& types = *new std::vector<MessageType>(collect());
   return types;
 }
 

@@ -84,7 +84,7 @@ const std::map<std::string, std::vector<std::set<std::string>>> floors = {
          {"routing"},
          {"network"},
          {"client_options.h", "health.h"},
-         {"log.h", "records.h", "statistics.h", "status.h", "text", "version.h"},
+         {"log.h", "records.h", "statistics.h", "status.h", "system", "text", "version.h"},
      }},
     {"fencing",
      {
@@ -376,7 +376,7 @@ TEST_CASE("Processes are started, and Linux is assumed, in few files", "[tidy]")
     if (has_any(without_comments_and_literals(source.text),
                 {"fork(", "posix_spawn", "execv", "execl", "popen(", "::system("}))
       violations.push_back(source.path + " starts a process");
-    if (!source.path.starts_with("tools/process/") &&
+    if (!source.path.starts_with("tools/process/") && !source.path.starts_with("client/system/") &&
         !source.path.starts_with("tools/packaging/") &&
         has_any(source.text, {"prctl(", "mallopt(", "syscall(", "closefrom", "\"/proc/"}))
       violations.push_back(source.path + " makes a Linux-only call");

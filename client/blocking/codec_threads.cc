@@ -1,9 +1,12 @@
 #include "client/blocking/codec_threads.h"
 
-#include <algorithm>
+#include <unistd.h>
+
 #include <asio/post.hpp>
+#include <atomic>
 #include <condition_variable>
 #include <deque>
+#include <map>
 #include <mutex>
 #include <optional>
 
@@ -12,65 +15,93 @@
 
 namespace fencepost::client {
 
+// Under the pool's lock.
 struct CodecThreads::Queue {
-  void serve();
-
-  std::mutex mutex;
-  std::condition_variable has_news;
   std::optional<asio::any_io_executor> executor;  // until stop()
   std::deque<Job> jobs;
-  std::size_t busy = 0;
 };
 
-void CodecThreads::Queue::serve() {
+struct CodecThreads::Pool {
+  static Pool& of_this_process();
+  void serve();
+
+  const pid_t process = getpid();
+  std::mutex mutex;
+  std::condition_variable has_news;
+  std::deque<std::shared_ptr<Queue>> turns;        // so that one client's backlog starves no other
+  std::map<std::thread::id, std::thread> threads;  // one that is taken out has to end
+  std::size_t unfinished_jobs = 0;
+  std::size_t clients = 0;
+};
+
+// A pool is never destroyed, because a global producer flushes at exit. A forked child needs a new
+// one: it lacks the threads, and one of them may have held the lock.
+CodecThreads::Pool& CodecThreads::Pool::of_this_process() {
+  static std::atomic<Pool*> current = nullptr;
+  Pool* known = current;
+  if (known != nullptr && known->process == getpid()) return *known;
+  auto fresh = std::make_unique<Pool>();
+  return current.compare_exchange_strong(known, fresh.get()) ? *fresh.release() : *known;
+}
+
+void CodecThreads::Pool::serve() {
+  constexpr std::chrono::seconds idle_time_max(2);
+  const std::thread::id self = std::this_thread::get_id();
   protocol::Codecs codecs;
   std::unique_lock lock(mutex);
-  while (true) {
-    has_news.wait(lock, [this] { return !executor || !jobs.empty(); });
-    if (!executor) return;
-    Job job = std::move(jobs.front());
-    jobs.pop_front();
-    ++busy;
+  while (has_news.wait_for(lock, idle_time_max,
+                           [&] { return !turns.empty() || !threads.contains(self); })) {
+    if (!threads.contains(self)) return;
+    const std::shared_ptr<Queue> queue = std::move(turns.front());
+    turns.pop_front();
+    Job job = std::move(queue->jobs.front());
+    queue->jobs.pop_front();
+    if (!queue->jobs.empty()) turns.push_back(queue);
     lock.unlock();
     std::exchange(job.work, nullptr)(codecs);
     lock.lock();
-    --busy;
-    if (executor) asio::post(*executor, std::move(job.done));
+    --unfinished_jobs;
+    if (queue->executor) asio::post(*queue->executor, std::move(job.done));
   }
+  threads.extract(self).mapped().detach();
 }
 
-// Each thread keeps a codec context, which takes tens of MiB at zstd's highest levels.
-CodecThreads::CodecThreads(asio::any_io_executor executor)
-    : queue_(std::make_shared<Queue>()),
-      threads_max_(std::clamp(std::thread::hardware_concurrency(), 1U, 16U)) {
+CodecThreads::CodecThreads(asio::any_io_executor executor, std::size_t threads_max)
+    : pool_(Pool::of_this_process()), queue_(std::make_shared<Queue>()), threads_max_(threads_max) {
   queue_->executor = std::move(executor);
+  const std::lock_guard lock(pool_.mutex);
+  ++pool_.clients;
 }
 
 void CodecThreads::submit(Job job) {
-  std::unique_lock lock(queue_->mutex);
+  std::unique_lock lock(pool_.mutex);
   if (!queue_->executor) return;
-  if (queue_->busy + queue_->jobs.size() >= threads_.size() && threads_.size() < threads_max_)
-    if (std::thread thread = start_thread([queue = queue_] { queue->serve(); }); thread.joinable())
-      threads_.push_back(std::move(thread));
-  if (threads_.empty()) {  // the process can have no further thread
+  if (pool_.unfinished_jobs >= pool_.threads.size() && pool_.threads.size() < threads_max_)
+    if (std::thread thread = start_thread([&pool = pool_] { pool.serve(); }); thread.joinable())
+      pool_.threads[thread.get_id()].swap(thread);
+  if (pool_.threads.empty()) {  // the process can have no further thread
     protocol::Codecs codecs;
     job.work(codecs);
     return asio::post(*queue_->executor, std::move(job.done));
   }
+  if (queue_->jobs.empty()) pool_.turns.push_back(queue_);
   queue_->jobs.push_back(std::move(job));
+  ++pool_.unfinished_jobs;
   lock.unlock();
-  queue_->has_news.notify_one();
+  pool_.has_news.notify_one();
 }
 
 void CodecThreads::stop() {
-  std::unique_lock lock(queue_->mutex);
-  queue_->executor.reset();
-  queue_->jobs.clear();
-  const bool is_busy = queue_->busy > 0;
-  std::vector<std::thread> running = std::exchange(threads_, {});
+  std::unique_lock lock(pool_.mutex);
+  if (!std::exchange(queue_->executor, std::nullopt)) return;
+  pool_.unfinished_jobs -= std::exchange(queue_->jobs, {}).size();
+  std::erase(pool_.turns, queue_);
+  if (--pool_.clients > 0) return;
+  const bool is_busy = pool_.unfinished_jobs > 0;
+  auto running = std::exchange(pool_.threads, {});
+  pool_.has_news.notify_all();
   lock.unlock();
-  queue_->has_news.notify_all();
-  for (std::thread& it : running) is_busy ? it.detach() : it.join();
+  for (auto& [id, thread] : running) is_busy ? thread.detach() : thread.join();
 }
 
 }  // namespace fencepost::client

@@ -1,11 +1,9 @@
-// The threads on which one blocking client compresses. One starts only when a job finds all others
-// busy, so a quiet producer has none.
+// One client's share of the threads on which the whole process compresses. A thread starts only
+// when a job finds all others busy, and ends when it has been idle for two seconds.
 #pragma once
 
 #include <asio/any_io_executor.hpp>
 #include <memory>
-#include <thread>
-#include <vector>
 
 #include "client/producer/codec_workers.h"
 
@@ -13,21 +11,23 @@ namespace fencepost::client {
 
 class CodecThreads final : public CodecWorkers {
  public:
-  explicit CodecThreads(asio::any_io_executor executor);
+  // Its jobs start no further thread once the process has `threads_max`.
+  CodecThreads(asio::any_io_executor executor, std::size_t threads_max);
   ~CodecThreads() override { stop(); }
 
   void submit(Job job) override;
   [[nodiscard]] std::size_t job_bytes_min() const override { return std::size_t{8} << 10; }
-  // No job starts or reports afterwards. It does not wait for a running one, which can take
-  // seconds.
+  // No job of this client starts or reports afterwards, and the last client ends the threads. It
+  // does not wait for a running job, which can take seconds.
   void stop();
 
  private:
+  struct Pool;
   struct Queue;
 
+  Pool& pool_;
   std::shared_ptr<Queue> queue_;
   std::size_t threads_max_;
-  std::vector<std::thread> threads_;  // under the queue's lock
 };
 
 }  // namespace fencepost::client

@@ -5,10 +5,12 @@
 #include <asio/post.hpp>
 #include <asio/signal_set.hpp>
 #include <asio/steady_timer.hpp>
+#include <cmath>
 #include <csignal>
 
 #include "client/blocking/codec_threads.h"
 #include "client/network/system_clock.h"
+#include "client/system/process_limits.h"
 
 namespace fencepost::client {
 
@@ -42,6 +44,8 @@ struct LockingExecutor {
 
 // `timeout`, and a terminal with a wrapper script, send one request to stop as two signals.
 constexpr Duration repeated_signal_grace = std::chrono::seconds(1);
+// Each thread keeps a codec context, which takes tens of MiB at zstd's highest levels.
+constexpr std::size_t codec_threads_max = 16;
 
 class ThreadHost : public Host {
  public:
@@ -68,7 +72,9 @@ class ThreadHost : public Host {
   Transport& transport() override { return transport_; }
   // With a fast codec, the application and the I/O thread keep two processors busy by themselves.
   CodecWorkers* codec_workers(bool is_fast_codec) override {
-    return is_fast_codec && std::thread::hardware_concurrency() <= 2 ? nullptr : &workers_;
+    const auto cores = static_cast<std::size_t>(std::ceil(available_cores()));
+    if (is_fast_codec && cores <= 2) return nullptr;
+    return &workers_.emplace(executor(), std::min(cores, codec_threads_max));
   }
 
   Result<void> on_stop_signal(std::function<void()> handler) override {
@@ -89,7 +95,7 @@ class ThreadHost : public Host {
   void stop() override {
     context_.stop();
     if (thread_.joinable()) thread_.join();
-    workers_.stop();
+    if (workers_) workers_->stop();
     signals_.reset();
   }
 
@@ -98,7 +104,7 @@ class ThreadHost : public Host {
   SystemClock clock_;
   std::shared_ptr<Monitor> monitor_ = std::make_shared<Monitor>();
   asio::io_context context_{1};
-  CodecThreads workers_{LockingExecutor{&context_, monitor_.get()}};
+  std::optional<CodecThreads> workers_;
   std::thread thread_;
   std::optional<asio::signal_set> signals_;
   std::optional<asio::steady_timer> grace_;

@@ -53,7 +53,7 @@ bool MetadataCache::replace(Topic& before, Topic topic) {
 }
 
 const MetadataCache::Topic& MetadataCache::topic_named(std::string_view name) const {
-  static const Topic unknown;
+  static const Topic& unknown = *new Topic();  // a global client needs it at exit
   const auto found = topics_.find(name);
   return found == topics_.end() ? unknown : found->second;
 }

@@ -6,23 +6,13 @@
 #include <optional>
 #include <string>
 
+#include "client/system/process_limits.h"
 #include "fencing/status.h"
 
 namespace fencepost::fencing {
 
-struct MemoryUse {
-  std::int64_t used_bytes = 0;
-  std::int64_t limit_bytes = 0;  // 0: no limit is known
-  const char* limit_name = "";
-
-  [[nodiscard]] std::int64_t percent() const {
-    return limit_bytes > 0 ? used_bytes * 100 / limit_bytes : 0;
-  }
-};
-
-// The limit that this process is nearest to: a resource limit, that of one of its cgroups, or the
-// machine's memory. It reads /proc and /sys below `root`, and knows no limit without them.
-MemoryUse read_memory_use(const std::string& root = {});
+using client::MemoryUse;
+using client::read_memory_use;
 
 // Names the size of the state, and its largest partition.
 std::string describe_state_size(const std::string& input, const ProcessorStatus& status);

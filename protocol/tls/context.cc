@@ -16,6 +16,12 @@ using BioPointer = std::unique_ptr<BIO, decltype(&BIO_free)>;
 using CertificatePointer = std::unique_ptr<X509, decltype(&X509_free)>;
 using KeyPointer = std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)>;
 
+// OpenSSL's exit handler would run before the destructor of a global client, which still flushes.
+// The first use of OpenSSL registers that handler, and it may be the application's.
+[[gnu::constructor(101)]] void keep_openssl_at_exit() {
+  OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
+}
+
 Error unusable(const std::string& what) {
   ERR_clear_error();
   return invalid_argument(what);

@@ -35,15 +35,21 @@ test('settings page', find_program('sh'),
   suite: 'quick')
 
 test('client blocking', executable('blocking_test', files(
+  'codec_threads_test.cc',
   'consumer_test.cc',
   'edge_test.cc',
   'exactly_once_session_test.cc',
+  'process_limits_test.cc',
   'producer_test.cc',
 ), override_options: unoptimised, link_with: test_main,
   dependencies: [client_blocking, minibroker_server, catch2]), timeout: 240, suite: ['libraries', 'quick'])
 
 client_threads = executable('threads', 'threads.cc', override_options: unoptimised,
   dependencies: [client_blocking])
+
+test('client at exit', find_program('at_exit.py'), timeout: 120,
+  args: [fencepost, executable('at_exit', 'at_exit.cc', override_options: unoptimised,
+    dependencies: [client_blocking])])
 
 executable('read_to_end', 'read_to_end.cc', override_options: unoptimised,
   dependencies: [client_blocking], build_by_default: false)

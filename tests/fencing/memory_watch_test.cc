@@ -1,10 +1,6 @@
 // The warning before the state outgrows the memory.
 #include "fencing/runtime/memory_watch.h"
 
-#include <unistd.h>
-#include <filesystem>
-#include <fstream>
-
 #include "fencing/health/status_board.h"
 
 #include "tests/catch.h"
@@ -18,26 +14,6 @@ TEST_CASE("Memory is reported once for each tenth from 70% of its limit", "[memo
     if (watch.check({used, 100})) warned.push_back(used);
   CHECK(warned == std::vector{70, 91, 72});
   CHECK_FALSE(watch.check({1'000, 0}));
-}
-
-TEST_CASE("The limit of a cgroup or of its ancestor is found", "[memory]") {
-  const auto [line, file] = GENERATE(table<std::string, std::string>(
-      {{"0::/", "memory.max"},
-       {"0::/a/b", "a/memory.max"},
-       {"5:cpu:/\n4:memory:/docker/c", "memory/memory.limit_in_bytes"}}));
-  const auto root =
-      std::filesystem::temp_directory_path() / ("fencepost-memory-" + std::to_string(getpid()));
-  const auto write = [&root](const std::string& path, const std::string& text) {
-    std::filesystem::create_directories((root / path).parent_path());
-    std::ofstream(root / path) << text << '\n';
-  };
-  CHECK(read_memory_use(root).limit_bytes == 0);
-  write("proc/self/statm", "900 80 1 1 0 90 0");
-  write("proc/self/cgroup", line);
-  write("sys/fs/cgroup/a/b/memory.max", "max");
-  write("sys/fs/cgroup/" + file, std::to_string(100 * sysconf(_SC_PAGESIZE)));
-  CHECK(read_memory_use(root).percent() == 80);
-  std::filesystem::remove_all(root);
 }
 
 TEST_CASE("Growing state is looked at, and its largest partition is named", "[memory]") {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "client/system/process_limits.h"
 #include "tools/process/process_tree.h"
 
 namespace fencepost::check {
@@ -27,7 +28,7 @@ JobLimit affordable_jobs(const Profile& profile) {
   constexpr double files_per_trial = 80;
   constexpr double idle_factor = 4;
   const double by_cpu =
-      std::max(tools::available_cores() / (profile.busy_cores + cluster_cores), 2.0);
+      std::max(client::available_cores() / (profile.busy_cores + cluster_cores), 2.0);
   const double by_memory = static_cast<double>(tools::available_memory_bytes()) /
                            static_cast<double>(3 * profile.memory_bytes + (32 << 20));
   const double by_files = raise_open_file_limit() / files_per_trial;

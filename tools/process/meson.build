@@ -8,6 +8,6 @@ process_sources = files(
   'write_stall.cc',
   'write_trap.cc',
 )
-process = declare_dependency(dependencies: [protocol],
+process = declare_dependency(dependencies: [client],
   link_with: static_library('process', process_sources, dependencies: [protocol],
     override_options: hardly_optimised))

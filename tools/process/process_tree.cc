@@ -1,6 +1,5 @@
 #include "tools/process/process_tree.h"
 
-#include <sched.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -8,6 +7,7 @@
 #include <fstream>
 #include <optional>
 
+#include "client/system/process_limits.h"
 #include "protocol/base/text.h"
 
 namespace fencepost::tools {
@@ -51,21 +51,13 @@ ProcessTree read_process_tree(int root) {
   return tree;
 }
 
-double available_cores() {
-  cpu_set_t allowed{};
-  const double cores =
-      sched_getaffinity(0, sizeof(allowed), &allowed) == 0 ? CPU_COUNT(&allowed) : 1;
-  const auto quota = leading_numbers<double>("/sys/fs/cgroup/cpu.max");
-  return quota.size() == 2 ? std::min(cores, quota[0] / quota[1]) : cores;
-}
-
 bool is_machine_overloaded() {
   return runnable_threads() > 4 * static_cast<double>(sysconf(_SC_NPROCESSORS_ONLN));
 }
 
 bool has_idle_core() {
   const std::optional<double> runnable = runnable_threads();
-  return runnable && *runnable <= available_cores();
+  return runnable && *runnable <= client::available_cores();
 }
 
 std::int64_t available_memory_bytes() {

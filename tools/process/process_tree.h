@@ -22,8 +22,7 @@ struct ProcessTree {
 
 ProcessTree read_process_tree(int root);
 
-// What this process may use, within its CPU affinity and cgroup.
-double available_cores();
+// What this process may use, within its cgroup.
 std::int64_t available_memory_bytes();
 // Whether several threads per core want to run right now.
 bool is_machine_overloaded();

@@ -13,7 +13,7 @@ from libraries import LIBRARIES, fetch_sources, link_headers
 WANTED = re.compile(
     r"(protocol/|client/|fencing/|minibroker/|tools/(scenario|simulation|course/(grade|engine))/"
     r"|tools/cli/scalars|tools/faults/(vocabulary|fault_router)"
-    r"|tools/process/memory_use|tools/real_cluster/real_world).*\.cc$"
+    r"|tools/real_cluster/real_world).*\.cc$"
 )
 # These need sockets, threads, processes or OpenSSL.
 NATIVE_ONLY = re.compile(
