@@ -97,7 +97,8 @@ Failure FailedBatch::settle(std::uint64_t first_output) {
   if (has_output && has_refused_)
     return Problem{Scope::transaction, Cause::aborted,
                    "an earlier abort() made the consumer repeat records whose output may be in "
-                   "this transaction already"};
+                   "this transaction already (to avoid that, collect records inside their "
+                   "transaction, and call rewind() when you drop a batch)"};
   if (missed_abort_ == 0) return {};
   for (const TopicPartition& id : assignment_.partitions()) {
     const Checkpoint::Work work = assignment_.find(id)->checkpoint->state().work;

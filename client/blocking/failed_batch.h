@@ -16,8 +16,8 @@ class FailedBatch {
  public:
   // Whether the abort was for these records. If it was not, the application may still hold them.
   enum class Blame {
-    certain,
-    likely,    // another consumer has records too, but this one was bound last
+    certain,   // no other consumer is bound
+    likely,    // this one was bound last, or is the only one with new records
     unlikely,  // so its positions and seeks work as if there had been no abort
   };
 

@@ -91,12 +91,12 @@ struct Producer::State {
     for (const BoundConsumer& it : all) batches += it.has_uncommitted() ? 1 : 0;
     for (const BoundConsumer& it : all) {
       using Blame = FailedBatch::Blame;
-      const bool is_last = &it == &all.back();
       // A batch that was held through another consumer's transaction may meet that one's scope
       // guard.
-      const bool is_certain = batches <= 1 && (is_last || it.has_polled_since(last_begin));
-      const Blame doubtful = is_last ? Blame::likely : Blame::unlikely;
-      it.fail_batch(last_abort, is_certain ? Blame::certain : doubtful, is_demanded);
+      const bool is_likely =
+          &it == &all.back() || (batches <= 1 && it.has_polled_since(last_begin));
+      const Blame doubtful = is_likely ? Blame::likely : Blame::unlikely;
+      it.fail_batch(last_abort, all.size() == 1 ? Blame::certain : doubtful, is_demanded);
     }
     lock.lock();
   }
