@@ -159,6 +159,7 @@ void AsyncProcessor::start_task(const TopicPartition& input) {
 }
 
 asio::awaitable<void> AsyncProcessor::start_tasks(Partitions partitions) {
+  data_client_.adopt_coordinators_of(group_client_);
   services_->deployment.note_assignment();
   for (const TopicPartition& input : partitions) start_task(input);
   kept_.clear();

@@ -58,12 +58,13 @@ void Assignment::move(Partition& partition, Start start, std::int64_t offset,
   partition.reported_end = -1;
   partition.start = start;
   partition.out_of_range.reset();
-  partition.is_ready = partition.is_sought = false;
+  partition.is_ready = partition.is_sought = partition.needs_confirmation = false;
   partition.problem = {};
   partition.not_before = {};
   partition.stream.suspend();
   // A committed offset may be older than the topic, so its epoch says nothing against the leader.
   partition.stream.expect_topic({});
+  if (start != Start::committed) partition.first_end.reset();
   if (start == Start::known) partition.stream.seek(offset, leader_epoch);
   if (partition.is_paused) partition.stream.suspend();
   partition.stream.wake();

@@ -53,17 +53,20 @@ class Assignment {
     Uuid delivered_topic_id;  // of the last records that the application got
     std::uint64_t moves = 0;  // a lookup that began before the last move is outdated
     std::optional<std::int64_t> out_of_range;  // the position that is being reset
-    std::int64_t rewound_end = -1;             // of the records that have to come again
-    std::int64_t committed = -1;               // a position that needs no commit
+    std::optional<std::int64_t>
+        first_end;                   // the start, once it is confirmed that there is no offset
+    std::int64_t rewound_end = -1;   // of the records that have to come again
+    std::int64_t committed = -1;     // a position that needs no commit
     std::int64_t commit_floor = -1;  // the group may have it, so no automatic commit is lower
     std::optional<CommittedOffset> stored;  // by store_offset()
     std::int64_t reported_end = -1;
-    Instant not_before{};    // of the next attempt after a problem
-    Instant sought_at{};     // if is_sought
-    Failure problem;         // for the next drain()
-    bool is_ready = false;   // the application has to look at it
-    bool is_queued = false;  // in ready_, where a move leaves it
-    bool is_sought = false;  // the application has asked for this start
+    Instant not_before{};             // of the next attempt after a problem
+    Instant sought_at{};              // if is_sought
+    Failure problem;                  // for the next drain()
+    bool is_ready = false;            // the application has to look at it
+    bool is_queued = false;           // in ready_, where a move leaves it
+    bool is_sought = false;           // the application has asked for this start
+    bool needs_confirmation = false;  // this start is due to an unconfirmed coordinator
     bool is_stored_before_seek = false;
     bool is_paused = false;
     bool is_removed = false;
@@ -115,10 +118,7 @@ class Assignment {
   void note_loss() { ++interruptions_; }
   // Whether records were rewound, and the application has neither polled nor sought since.
   [[nodiscard]] bool awaits_poll() const { return awaits_poll_; }
-  void note_poll() {
-    awaits_poll_ = false;
-    last_poll_ = runtime_.host().event_number();
-  }
+  void note_poll();
   [[nodiscard]] std::uint64_t last_poll() const { return last_poll_; }
 
   [[nodiscard]] bool has_news() const { return !ready_.empty(); }
@@ -160,7 +160,7 @@ class Assignment {
   bool take(PartitionStream& stream, BatchWriter& batch) const;
   void note_taken(Partition& partition, Checkpoint::Position from,
                   std::span<const ConsumedRecord> records);
-  void take_committed(const Pointer& partition, const FetchedOffset& fetched);
+  void take_committed(const Pointer& partition, const FetchedOffset& fetched, bool is_confirmed);
   void take_poll(const Pointer& partition, const Result<Fetched>& fetched);
   void reset_out_of_range(const Pointer& partition, const Fetched& fetched);
   void make_ready(const Pointer& partition, Failure problem = {});
@@ -199,6 +199,8 @@ class Assignment {
   std::uint64_t interruptions_ = 0;
   std::optional<TopicPartition> orphaned_;
   std::map<TopicPartition, Stranded> stranded_;
+  // Those that ask the group at the next poll, unless they have made more moves than this.
+  std::vector<std::pair<Pointer, std::uint64_t>> stuck_;
   std::uint64_t last_poll_ = 0;  // an event
   Instant progressed_at_ = runtime_.now();
   bool is_transactional_ = settings_.is_exactly_once;

@@ -76,6 +76,7 @@ void Assignment::forget_offsets(Partition& partition) {
   if (partition.checkpoint->state().work.is_uncommitted()) orphaned_ = partition.stream.partition();
   partition.checkpoint = std::make_shared<Checkpoint>();
   partition.progress = {};
+  partition.first_end.reset();
   partition.committed = partition.commit_floor = partition.rewound_end = -1;
 }
 

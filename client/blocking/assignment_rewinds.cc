@@ -33,8 +33,9 @@ void Assignment::rewind(bool is_aborted) {
 
 void Assignment::rewind(Partition& partition, bool is_aborted) {
   note_position(partition);
-  if (const Checkpoint::Work work = partition.checkpoint->state().work; work.is_uncommitted())
-    partition.rewound_end = std::max(partition.rewound_end, work.end);
+  const Checkpoint::Work work = partition.checkpoint->state().work;
+  const bool is_repeated = work.is_uncommitted() && work.resume.offset < partition.rewound_end;
+  if (work.is_uncommitted()) partition.rewound_end = std::max(partition.rewound_end, work.end);
   partition.stored.reset();
   if (is_aborted) partition.checkpoint->note_abort();
   // Only a generation keeps other consumers from committing for this partition.
@@ -45,6 +46,18 @@ void Assignment::rewind(Partition& partition, bool is_aborted) {
     move(partition, Start::committed);
   else
     go_to(partition, resume);
+  // A loop that keeps aborting never reaches the check in a commit, and would miss an operator's
+  // reset. The lookup waits for the poll, so that position() and seek() work as after any abort.
+  if (!is_subscribed_ && is_repeated && resume.offset == work.resume.offset)
+    stuck_.emplace_back(partitions_.at(partition.stream.partition()), partition.moves);
+}
+
+void Assignment::note_poll() {
+  awaits_poll_ = false;
+  last_poll_ = runtime_.host().event_number();
+  for (const auto& [partition, moves] : std::exchange(stuck_, {}))
+    if (partition->moves == moves && !partition->checkpoint->state().staged)
+      move(*partition, Start::committed);
 }
 
 // A partition that is there already keeps what it has fetched.

@@ -47,6 +47,11 @@ void Assignment::take_end(const Pointer& partition, std::int64_t offset) {
   const TopicPartition& id = partition->stream.partition();
   if (runtime_.cluster().metadata().is_recreated(id.topic, partition->topic_id))
     return move(*partition, Start::committed);
+  // The end is looked up first, so that the records of a slow confirmation are not skipped.
+  if (partition->needs_confirmation && offset > 0) {
+    partition->first_end = offset;
+    return move(*partition, Start::committed);
+  }
   if (const std::optional<std::int64_t> lost = partition->out_of_range) {
     const std::string cause = "offset " + std::to_string(*lost) + " of " + to_string(id);
     if (settings_.is_exactly_once && offset < *lost)
@@ -77,9 +82,10 @@ asio::awaitable<void> Assignment::look_up_committed() {
   const std::string group_id = settings_.membership.member.group_id;
   Backoff backoff({.backoff_first = milliseconds(5), .backoff_max = milliseconds(500)},
                   runtime_.now(), cluster.seed());
-  // A deposed coordinator may have no offset. That only repeats records if the reset is `earliest`.
-  CallOptions call{.confirms_coordinator = settings_.offset_reset != OffsetReset::earliest};
-  while (true) {
+  // With `none`, the application chooses the start if there is no offset, and may choose the end.
+  const auto read =
+      settings_.offset_reset == OffsetReset::none ? read_confirming_absence : read_stable_offsets;
+  for (CallOptions call;;) {
     std::vector<TopicPartition> ids;
     std::vector<std::pair<Pointer, std::uint64_t>> waiting;
     for (const auto& [id, partition] : partitions_) {
@@ -101,8 +107,11 @@ asio::awaitable<void> Assignment::look_up_committed() {
     }
     Result<std::vector<FetchedOffset>> fetched = std::vector<FetchedOffset>(ids.size());
     if (!confirmed) fetched = confirmed.error();
-    if (fetched.ok() && !group_id.empty())
-      fetched = co_await read_stable_offsets(cluster, group_, ids, call);
+    call.confirms_coordinator =
+        (!call.fresh_lookup && cluster.has_confirmed_coordinator(group_id)) ||
+        std::ranges::any_of(waiting,
+                            [](const auto& it) { return it.first->first_end.has_value(); });
+    if (fetched.ok() && !group_id.empty()) fetched = co_await read(cluster, group_, ids, call);
     std::string problem;
     call.fresh_lookup = !fetched;
     for (std::size_t i = 0; i < ids.size(); ++i) {
@@ -118,7 +127,7 @@ asio::awaitable<void> Assignment::look_up_committed() {
       } else if (!fetched) {
         make_ready(partition, problem_of(Scope::partition, fetched.error()));
       } else {
-        take_committed(partition, (*fetched)[i]);
+        take_committed(partition, (*fetched)[i], call.confirms_coordinator || group_id.empty());
       }
     }
     if (problem.empty()) continue;
@@ -129,7 +138,8 @@ asio::awaitable<void> Assignment::look_up_committed() {
   is_looking_up_committed_ = false;
 }
 
-void Assignment::take_committed(const Pointer& partition, const FetchedOffset& fetched) {
+void Assignment::take_committed(const Pointer& partition, const FetchedOffset& fetched,
+                                bool is_confirmed) {
   const std::string name = to_string(partition->stream.partition());
   if (fetched.error_code != ErrorCode::none)
     return make_ready(partition,
@@ -146,9 +156,13 @@ void Assignment::take_committed(const Pointer& partition, const FetchedOffset& f
     make_ready(partition, Problem{Scope::partition, Cause::invalid,
                                   name + " has no committed offset, and auto.offset.reset is none",
                                   "seek, or commit an offset for the group"});
+  } else if (settings_.offset_reset == OffsetReset::earliest) {
+    move(*partition, Start::earliest);
+  } else if (partition->first_end) {
+    take_end(partition, *partition->first_end);
   } else {
-    move(*partition,
-         settings_.offset_reset == OffsetReset::earliest ? Start::earliest : Start::latest);
+    move(*partition, Start::latest);
+    partition->needs_confirmation = !is_confirmed;
   }
   recover_stranded(*partition, fetched.offset);
 }

@@ -89,6 +89,7 @@ asio::awaitable<void> join_round(MembershipPointer state, Result<RoundEnd>* end)
 // The new generation covers only its own assignment. Returns true when partitions were revoked: the
 // member then has to rejoin, so that the leader can reassign them.
 asio::awaitable<bool> take_assignment(MembershipPointer state) {
+  state->cluster.note_rebalance(state->options.member.group_id);
   const bool had_other_topics = state->member.drop_unsubscribed();
   const std::vector<TopicPartition> target = state->member.assignment();
   std::vector<TopicPartition> revoked = without(state->owned, target);

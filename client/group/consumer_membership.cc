@@ -89,6 +89,7 @@ asio::awaitable<bool> reconcile(MembershipPointer state, ConsumerPointer consume
   std::vector<TopicPartition> revoked = without(state->owned, target);
   std::vector<TopicPartition> added = without(target, state->owned);
   if (revoked.empty() && added.empty()) co_return false;
+  state->cluster.note_rebalance(state->options.member.group_id);
   KeepAlive keep_alive = [consumer](MembershipPointer it) { return beat_once(it, consumer); };
   co_await call_back(state, state->callbacks.on_revoked, revoked, keep_alive);
   state->owned = without(state->owned, revoked);

@@ -45,12 +45,14 @@ Task<std::vector<FetchedOffset>> read_stable_offsets(ClusterClient& cluster, Gro
 Task<std::vector<FetchedOffset>> read_confirming_absence(ClusterClient& cluster, GroupMember& group,
                                                          std::vector<TopicPartition> partitions,
                                                          CallOptions call) {
+  call.confirms_coordinator = cluster.has_confirmed_coordinator(group.options().group_id);
   Result<std::vector<FetchedOffset>> offsets =
       co_await read_stable_offsets(cluster, group, partitions, call);
   const auto is_absent = [](const FetchedOffset& it) {
     return it.error_code == protocol::ErrorCode::none && it.offset < 0;
   };
-  if (!offsets || std::ranges::none_of(*offsets, is_absent)) co_return offsets;
+  if (!offsets || call.confirms_coordinator || std::ranges::none_of(*offsets, is_absent))
+    co_return offsets;
   call.fresh_lookup = false;
   call.confirms_coordinator = true;
   co_return co_await read_stable_offsets(cluster, group, std::move(partitions), call);

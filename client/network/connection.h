@@ -45,7 +45,7 @@ struct CallOptions {
   bool fresh_lookup = false;          // ask for the leader or coordinator again (used when routing)
   bool own_connection = false;        // on a connection of its own: nothing waits behind it
   Instant deadline = Instant::max();  // lookups end then, and the request is not sent later
-  bool confirms_coordinator = false;  // cannot_connect unless other brokers name the same one
+  bool confirms_coordinator = false;  // cannot_connect if another broker names a different one
 };
 
 // Every call ends with an answer or one of these errors:

@@ -109,6 +109,12 @@ asio::awaitable<void> try_target(std::shared_ptr<DialRace> race, DialTarget targ
 Task<Dialed> dial(Transport& transport, Clock& clock, std::vector<Address> servers,
                   ConnectionOptions options, std::shared_ptr<ClusterIdentity> identity,
                   Interruption interruption) {
+  if (transport.directory() == nullptr) {
+    const auto opened = co_await Connection::open_interruptibly(
+        transport, clock, servers[0].host, servers[0].port, options, interruption);
+    if (!opened) co_return opened.error();
+    co_return Dialed{0, *opened};
+  }
   const asio::any_io_executor executor = co_await asio::this_coro::executor;
   const auto race = std::make_shared<DialRace>(executor, transport, clock);
   race->servers = std::move(servers);

@@ -22,8 +22,9 @@ struct Dialed {
 
 // Tries the servers in order, and returns the first connection on which a Metadata response has
 // shown the right cluster id. Unlike ApiVersions v5 (KIP-1242), that works on every release and for
-// bootstrap servers, whose node id is unknown. A null `identity` skips the check. The transport
-// must have a directory, and `servers` must not be empty. Errors: those of Connection::open().
+// bootstrap servers, whose node id is unknown. A null `identity` skips the check. A transport
+// without a directory tries only the first server, unchecked. `servers` must not be empty.
+// Errors: those of Connection::open().
 Task<Dialed> dial(Transport& transport, Clock& clock, std::vector<Address> servers,
                   ConnectionOptions options, std::shared_ptr<ClusterIdentity> identity,
                   Interruption interruption);

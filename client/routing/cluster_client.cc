@@ -252,7 +252,8 @@ Task<std::shared_ptr<Connection>> ClusterClient::coordinator_of(CoordinatorType 
       co_await connection_to(address, Purpose::coordination, options.own_connection);
   if (!connection) coordinators_.erase(wanted);
   if (connection.ok() && options.confirms_coordinator) {
-    const Result<void> confirmed = co_await confirm_coordinator(wanted, address, **connection);
+    const Result<void> confirmed =
+        co_await confirm_coordinator(wanted, address, **connection, options.deadline);
     if (!confirmed) co_return confirmed.error();
   }
   co_return connection;
@@ -266,6 +267,7 @@ std::optional<Address> ClusterClient::known_coordinator(CoordinatorType type,
 
 void ClusterClient::adopt_coordinators_of(const ClusterClient& other) {
   for (const auto& [key, address] : other.coordinators_) coordinators_[key] = address;
+  for (const auto& [key, it] : other.confirmations_) confirmations_[key] = it;
 }
 
 protocol::Codecs& ClusterClient::batch_codecs() {

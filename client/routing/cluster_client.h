@@ -97,8 +97,13 @@ class ClusterClient {
   Task<std::optional<Address>> ask_for_coordinator(CoordinatorType type, std::string key,
                                                    std::string* problem);
   std::optional<Address> known_coordinator(CoordinatorType type, const std::string& key) const;
-  // Replaces the known coordinators with those that `other` knows for the same keys.
+  // Replaces the known coordinators, and their confirmations, with those that `other` knows.
   void adopt_coordinators_of(const ClusterClient& other);
+  // The known coordinator has completed a rebalance. That takes a replicated write, which a deposed
+  // one cannot make, so it counts as confirmed.
+  void note_rebalance(const std::string& group_id);
+  // Whether CallOptions::confirms_coordinator would pass now without a request.
+  bool has_confirmed_coordinator(const std::string& group_id) const;
   // Notes that this broker has responded as the partition's leader in that epoch or a later one.
   // Metadata of an earlier epoch is ignored from then on.
   void confirm_leader(const TopicPartition& partition, const Connection& broker,
@@ -151,7 +156,11 @@ class ClusterClient {
   bool has_reached_cluster() const;
 
  private:
-  struct Confirmation;
+  struct Confirmation {
+    Address coordinator;
+    Instant end{};
+    Result<void> outcome = {};
+  };
   struct Opening;
   struct Slot;
   struct MetadataRound;
@@ -167,9 +176,11 @@ class ClusterClient {
   Task<SharedMetadata> join_round(std::vector<std::string> topics, Instant latest, bool creates);
   Task<protocol::MetadataResponse> ask_for_metadata(TopicNames topics, bool creates = false);
   Task<void> confirm_coordinator(const CoordinatorKey& key, const Address& address,
-                                 Connection& coordinator);
+                                 Connection& coordinator, Instant deadline);
   Task<void> ask_witnesses(const CoordinatorKey& key, const Address& address,
-                           Connection& coordinator);
+                           Connection& coordinator, Instant deadline);
+  // Null if there is none.
+  std::shared_ptr<Connection> idle_connection(const Address& address) const;
   Error note_connect_failure(Error error, const std::vector<Address>& servers, Instant began);
   Interruption new_interruption();
   void note_throttling(const std::string& broker, Duration throttle_time);
@@ -200,7 +211,8 @@ class ClusterClient {
   std::weak_ptr<MetadataRound> last_round_;
   Instant next_refresh_ = clock_.now() + options_.metadata_max_age;
   std::map<CoordinatorKey, Address> coordinators_;
-  std::map<CoordinatorKey, std::shared_ptr<Confirmation>> confirmations_;
+  std::map<CoordinatorKey, Confirmation> confirmations_;
+  std::shared_ptr<Event> hearing_ended_;  // while ask_witnesses() runs
   std::map<SlotKey, std::shared_ptr<Slot>> slots_;
   std::vector<std::weak_ptr<Connection>> own_connections_;
   std::vector<std::string> failed_;  // "host:port", who failed last at the end

@@ -1,7 +1,10 @@
 // A coordinator that is cut off from the cluster goes on answering OffsetFetch after it has been
-// replaced. No response carries its epoch, so only other brokers can tell that it is deposed.
+// replaced. No response carries its epoch, so only a replicated write or other brokers can tell.
 #include <algorithm>
+#include <asio/co_spawn.hpp>
+#include <asio/detached.hpp>
 
+#include "client/network/dialer.h"
 #include "client/network/event.h"
 #include "client/routing/cluster_client.h"
 #include "client/routing/named_coordinator.h"
@@ -10,102 +13,132 @@ namespace fencepost::client {
 
 namespace {
 
-// Calls within this time share an outcome, so that each partition does not cost a connection.
-constexpr Duration confirmation_age_max = std::chrono::seconds(1);
-constexpr std::size_t votes_max = 4;
+// Calls within these times share an outcome. A witness that contradicts may only lag.
+constexpr Duration confirmation_lifetime = std::chrono::seconds(5);
+constexpr Duration contradiction_lifetime = std::chrono::seconds(1);
+constexpr std::size_t votes_max = 3;
+constexpr std::size_t coordinator_witnesses_max = 8;
+constexpr int handshake_round_trips = 8;  // with TLS and SCRAM
 
-// A whole rack can be cut off, so the coordinator's own rack counts only if there is no other.
-std::vector<Address> witnesses_of(const Address& coordinator,
-                                  const protocol::MetadataResponse& metadata) {
-  std::optional<std::string> rack;
-  for (const auto& it : metadata.brokers)
-    if (Address{it.host, it.port} == coordinator) rack = it.rack;
-  std::vector<Address> same_rack;
-  std::vector<Address> other_racks;
-  for (const auto& it : metadata.brokers)
-    if (Address address{it.host, it.port}; address != coordinator)
-      (it.rack == rack ? same_rack : other_racks).push_back(std::move(address));
-  return other_racks.empty() ? same_rack : other_racks;
-}
+// Shared with the questions, which may end after the ClusterClient is gone.
+struct Hearing {
+  static asio::awaitable<void> ask(std::shared_ptr<Hearing> self,
+                                   std::shared_ptr<Connection> witness, Task<Dialed> dialing) {
+    if (witness == nullptr && !self->is_over) {
+      const Result<Dialed> dialed = co_await std::move(dialing);
+      if (dialed.ok()) witness = self->own_connections.emplace_back(dialed->connection);
+    }
+    if (witness != nullptr && !self->is_over) {
+      const auto named = co_await coordinator_named_by(*witness, self->type, self->key);
+      if (named.ok() && named->error_code == protocol::ErrorCode::none) {
+        if (named->address != self->coordinator)
+          self->contradiction = witness->address() + " names " + to_string(named->address);
+        else if (self->votes_missing > 0)
+          --self->votes_missing;
+      }
+    }
+    if (--self->open_questions == 0 || self->is_decided()) self->done.set();
+  }
+  [[nodiscard]] bool is_decided() const { return votes_missing == 0 || !contradiction.empty(); }
+  void end() {
+    is_over = true;
+    for (const Interruption& it : dials)
+      if (*it) (*it)();
+    for (const std::shared_ptr<Connection>& it : own_connections) it->close();
+  }
+
+  CoordinatorType type;
+  std::string key;
+  Address coordinator;
+  Event done;
+  std::size_t votes_missing = 0;
+  std::size_t open_questions = 0;
+  std::string contradiction = {};
+  std::vector<Interruption> dials = {};
+  std::vector<std::shared_ptr<Connection>> own_connections = {};
+  bool is_over = false;
+};
 
 }  // namespace
 
-struct ClusterClient::Confirmation {
-  Address coordinator;
-  Instant began;
-  Event done;
-  Result<void> outcome = {};
-};
+void ClusterClient::note_rebalance(const std::string& group_id) {
+  if (const auto it = coordinators_.find({CoordinatorType::group, group_id});
+      it != coordinators_.end())
+    confirmations_[it->first] = {it->second, clock_.now() + confirmation_lifetime};
+}
+
+bool ClusterClient::has_confirmed_coordinator(const std::string& group_id) const {
+  const auto it = confirmations_.find({CoordinatorType::group, group_id});
+  return it != confirmations_.end() && it->second.outcome.ok() && clock_.now() < it->second.end &&
+         known_coordinator(CoordinatorType::group, group_id) == it->second.coordinator;
+}
 
 Task<void> ClusterClient::confirm_coordinator(const CoordinatorKey& key, const Address& address,
-                                              Connection& coordinator) {
+                                              Connection& coordinator, Instant deadline) {
   const asio::any_io_executor executor = co_await asio::this_coro::executor;
-  std::shared_ptr<Confirmation> it = confirmations_[key];
-  if (it != nullptr && it->coordinator == address &&
-      (!it->done.is_set() || clock_.now() < it->began + confirmation_age_max)) {
-    co_await it->done.wait();
-    co_return it->outcome;
-  }
-  it = std::make_shared<Confirmation>(Confirmation{address, clock_.now(), Event(executor)});
-  confirmations_[key] = it;
   const int closings = closings_;
-  const Result<void> asked = co_await ask_witnesses(key, address, coordinator);
-  if (closings != closings_)
-    it->outcome = closed_meanwhile();
-  else if (!asked)
-    it->outcome = Error{ErrorKind::cannot_connect, "cannot confirm that " + to_string(address) +
-                                                       " is still the coordinator of " +
-                                                       key.second + ": " + asked.error().text};
-  it->done.set();
-  co_return it->outcome;
+  while (const std::shared_ptr<Event> running = hearing_ended_) co_await running->wait();
+  Confirmation& it = confirmations_[key];
+  if (closings == closings_ && (it.coordinator != address || clock_.now() >= it.end)) {
+    hearing_ended_ = std::make_shared<Event>(executor);
+    const Result<void> outcome = co_await ask_witnesses(key, address, coordinator, deadline);
+    std::exchange(hearing_ended_, nullptr)->set();
+    const Duration lifetime = outcome.ok() ? confirmation_lifetime : contradiction_lifetime;
+    if (closings == closings_) it = {address, clock_.now() + lifetime, outcome};
+  }
+  co_return closings == closings_ ? it.outcome : closed_meanwhile();
 }
 
 // The witnesses come from the coordinator's own metadata. That of the true coordinator leaves out
 // the brokers that are cut off, and that of a deposed one includes the brokers that know better.
-// With its own vote, the coordinator needs a majority, so a minority of witnesses may lag.
+// The first round asks as many as make a majority with the coordinator, and the second the others.
 Task<void> ClusterClient::ask_witnesses(const CoordinatorKey& key, const Address& address,
-                                        Connection& coordinator) {
+                                        Connection& coordinator, Instant deadline) {
+  const asio::any_io_executor executor = co_await asio::this_coro::executor;
   const int closings = closings_;
+  const Instant begin = clock_.now();
   protocol::MetadataRequest no_topics;
-  const Result<protocol::MetadataResponse> metadata =
-      co_await coordinator.call(std::move(no_topics));
-  if (!metadata) co_return metadata.error();
-  std::vector<Address> witnesses = witnesses_of(address, *metadata);
-  if (witnesses.empty()) co_return Result<void>();
-  // The members of a large group start with different brokers.
-  const auto first = static_cast<std::ptrdiff_t>(seed_ % witnesses.size());
-  std::rotate(witnesses.begin(), witnesses.begin() + first, witnesses.end());
-
-  std::size_t votes_left = std::min(witnesses.size(), votes_max);
-  std::size_t needed = (votes_left + 1) / 2;
-  Error problem = closed_meanwhile();
-  while (closings == closings_ && needed <= std::min(votes_left, witnesses.size())) {
-    // A new connection goes to a broker that responds now, and has no Fetch waiting on it.
-    const Result<std::shared_ptr<Connection>> witness = co_await open(witnesses);
-    if (!witness) {
-      problem = witness.error();
-      if (transport_.directory() != nullptr) break;  // open() has tried them all
-      witnesses.erase(witnesses.begin());
-      continue;
-    }
-    remember_own(*witness);
-    const std::string name = witness.value()->address();
-    std::erase_if(witnesses, [&name](const Address& it) { return to_string(it) == name; });
-    const Result<NamedCoordinator> named =
-        co_await coordinator_named_by(**witness, key.first, key.second);
-    if (!named) {
-      problem = named.error();
-      continue;
-    }
-    --votes_left;
-    if (named->error_code != protocol::ErrorCode::none)
-      problem.text = name + " returned " + to_string(named->error_code);
-    else if (named->address != address)
-      problem.text = name + " names " + to_string(named->address);
-    else if (--needed == 0)
-      co_return Result<void>();
+  const auto metadata = co_await coordinator.call(std::move(no_topics));
+  if (!metadata) co_return Error{ErrorKind::cannot_connect, metadata.error().text};
+  const Duration round_trip = std::min(clock_.now() - begin, slow_response);
+  const Duration round_time =
+      std::min(slow_response + handshake_round_trips * round_trip, (deadline - clock_.now()) / 4);
+  std::vector<Address> witnesses;
+  const auto& all = metadata->brokers;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    const auto& it = all[(seed_ + i) % all.size()];  // each client begins elsewhere
+    if (Address{it.host, it.port} != address) witnesses.push_back({it.host, it.port});
   }
-  co_return problem;
+  std::stable_partition(witnesses.begin(), witnesses.end(),
+                        [this](const Address& it) { return idle_connection(it) != nullptr; });
+
+  const std::size_t votes = std::min((witnesses.size() + 1) / 2, votes_max);
+  const auto hearing =
+      std::make_shared<Hearing>(Hearing{key.first, key.second, address, Event(executor), votes});
+  std::size_t asked = 0;
+  for (const std::size_t count : {votes, std::min(witnesses.size(), coordinator_witnesses_max)}) {
+    if (hearing->is_decided() || closings != closings_) break;
+    for (; asked < count; ++asked) {
+      ++hearing->open_questions;
+      hearing->done.reset();
+      Task<Dialed> dialing = dial(transport_, clock_, {witnesses[asked]}, options_.connection,
+                                  identity_, hearing->dials.emplace_back(new_interruption()));
+      asio::co_spawn(executor,
+                     Hearing::ask(hearing, idle_connection(witnesses[asked]), std::move(dialing)),
+                     asio::detached);
+    }
+    co_await pause_until(hearing->done, clock_.now() + round_time);
+  }
+  hearing->end();
+  const std::string doubt =
+      "cannot confirm that " + to_string(address) + " is still the coordinator of " + key.second;
+  if (!hearing->contradiction.empty())
+    co_return Error{ErrorKind::cannot_connect, doubt + ": " + hearing->contradiction};
+  if (hearing->votes_missing > 0 && closings == closings_)
+    warn("unconfirmed coordinator",
+         doubt + ", because too few other brokers respond; continuing with its offsets",
+         WarningCause::unreachable);
+  co_return Result<void>();
 }
 
 }  // namespace fencepost::client

@@ -118,7 +118,6 @@ bool ClusterClient::has_reached_cluster() const {
 void ClusterClient::close() {
   ++closings_;
   next_round_ = nullptr;
-  confirmations_.clear();
   for (auto& [key, slot] : slots_) slot->close();
   for (const auto& own : own_connections_)
     if (const std::shared_ptr<Connection> connection = own.lock()) connection->close();
@@ -159,35 +158,22 @@ Error ClusterClient::note_connect_failure(Error error, const std::vector<Address
 Task<std::shared_ptr<Connection>> ClusterClient::open(std::vector<Address> servers) {
   const int closings = closings_;
   const Interruption interruption = new_interruption();
-  Result<std::shared_ptr<Connection>> opened = std::shared_ptr<Connection>();
-  std::size_t reached = 0;
   const Instant began = clock_.now();
   ConnectionOptions options = options_.connection;
   options.has_reached_cluster = has_reached_cluster();
-  if (transport_.directory() == nullptr) {
-    opened = co_await Connection::open_interruptibly(transport_, clock_, servers[0].host,
-                                                     servers[0].port, options, interruption);
-  } else {
-    Result<Dialed> dialed =
-        co_await dial(transport_, clock_, servers, options, identity_, interruption);
-    if (dialed.ok()) {
-      opened = std::move(dialed->connection);
-      reached = dialed->server;
-    } else {
-      opened = dialed.error();
-    }
-  }
+  const Result<Dialed> opened =
+      co_await dial(transport_, clock_, servers, options, identity_, interruption);
   if (closings != closings_) co_return closed_meanwhile();
   if (const Directory* directory = transport_.directory())
     if (std::string text = directory->tls_warning(); !text.empty())
       warn("TLS files", std::move(text), WarningCause::tls);
-  if (opened.ok() && std::ranges::count(bootstrap_, servers[reached]) == 0)
+  if (opened.ok() && std::ranges::count(bootstrap_, servers[opened->server]) == 0)
     has_reached_advertised_ = true;
-  servers.resize(opened.ok() ? reached : servers.size());
+  servers.resize(opened.ok() ? opened->server : servers.size());
   for (const Address& passed_over : servers) try_last(to_string(passed_over));
   if (!opened) co_return note_connect_failure(opened.error(), servers, began);
   refused_since_.reset();
-  Connection& broker = *opened.value();
+  Connection& broker = *opened->connection;
   broker.set_throttle_handler(
       [this, name = broker.address()](Duration time) { note_throttling(name, time); });
   if (broker.features_epoch() >= features_epoch_) {
@@ -197,7 +183,7 @@ Task<std::shared_ptr<Connection>> ClusterClient::open(std::vector<Address> serve
   // A broker (or a proxy) whose Produce cannot add partitions is used as an older one, whatever its
   // epoch: it may have taken the place of a newer one.
   transaction_version_ = usable_transaction_version(broker, transaction_version_);
-  co_return opened;
+  co_return opened->connection;
 }
 
 Task<std::shared_ptr<Connection>> ClusterClient::connection_to(Address address, Purpose purpose,
@@ -325,6 +311,12 @@ Task<std::shared_ptr<Connection>> ClusterClient::any_connection(CallOptions opti
     if (last.kind == ErrorKind::refused || last.kind == ErrorKind::closed) break;
   }
   co_return last;
+}
+
+std::shared_ptr<Connection> ClusterClient::idle_connection(const Address& address) const {
+  const auto slot = slots_.find(SlotKey(address, Purpose::data));
+  const bool is_usable = slot != slots_.end() && slot->second->is_open() && slot->second->is_idle();
+  return is_usable ? slot->second->connection : nullptr;
 }
 
 bool ClusterClient::has_hung_up(const Address& address, Purpose purpose) const {

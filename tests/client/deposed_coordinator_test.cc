@@ -1,4 +1,5 @@
-// A consumer without transactions starts at its group's offset, whichever coordinator it meets.
+// A deposed coordinator does not make a consumer start at the end, and a broker that the consumer
+// does not need does not keep it from starting.
 #include "tests/client/loop_scene.h"
 #include "tools/simulation/search/dice.h"
 
@@ -65,25 +66,27 @@ TEST_CASE_METHOD(DeposalScene, "A deposed coordinator does not decide where a co
   const int size = dice.pick(std::array{2, 3, 3, 4, 6, 9});
   const int isolated = std::max(size / 3, 1);
   const int bootstrap = dice.between(1, dice.one_in(3) ? size : isolated);
-  const bool is_behind_cut = bootstrap <= isolated && dice.one_in(3);
-  CAPTURE(seed, size, bootstrap, is_behind_cut);
+  const bool is_member = dice.one_in(3);
+  const bool is_behind_cut = bootstrap <= isolated && is_member && dice.one_in(2);
+  CAPTURE(seed, size, bootstrap, is_member, is_behind_cut);
   set_size(size);
   brokers.seed = script.seed = seed;
   brokers.era = dice.pick(minibroker::eras());
-  if (size == 9) brokers.broker_config = {{"broker.rack", "a,a,a,b,b,b,c,c,c"}};
   play([&] {
     prepare();
-    if (dice.one_in(3)) commit_at(1, dice.one_in(2) ? 1 : 6);
+    // Only a rebalance keeps an outdated offset from being believed.
+    const bool has_outdated_offset = is_member && dice.one_in(2);
+    if (has_outdated_offset) commit_at(1, dice.one_in(2) ? 1 : 6);
     cut_off_brokers_up_to(isolated);
     commit_at(size, 3);
 
     for (int broker = isolated + 1; is_behind_cut && broker <= size; ++broker)
       cluster().cut(Party::all_clients(), Party::broker(broker), now());
-    if (dice.one_in(2))
+    if (!has_outdated_offset && dice.one_in(2))
       refuse(ApiKey::offset_fetch, ErrorCode::not_coordinator, dice.between(1, 3));
     Consumer consumer(options_at(
         bootstrap, {dice.one_in(4) ? "auto.offset.reset=none" : "auto.offset.reset=latest"}));
-    must(dice.one_in(3) ? consumer.subscribe({"one"}) : consumer.assign({one_0}));
+    must(is_member ? consumer.subscribe({"one"}) : consumer.assign({one_0}));
     if (is_behind_cut) {
       CHECK(start_within(15s, consumer) == -1);
       cluster().heal_all(now());
@@ -105,15 +108,48 @@ TEST_CASE_METHOD(DeposalScene,
   });
 }
 
-TEST_CASE_METHOD(DeposalScene, "An unconfirmed coordinator is reported", "[deposal]") {
+TEST_CASE_METHOD(DeposalScene, "One responding broker is enough to expose a deposed coordinator",
+                 "[deposal]") {
+  const int responding = GENERATE(range(2, 7));
+  set_size(6);
   play([&] {
     prepare();
-    for (const int broker : {2, 3})
+    cut_off_brokers_up_to(1);
+    commit_at(6, 3);
+    for (int broker = 2; broker <= 6; ++broker)
+      if (broker != responding) cluster().cut(Party::all_clients(), Party::broker(broker), now());
+    std::int64_t offset = 3;
+    const Status status =
+        Consumer(options_at(1, {"default.api.timeout.ms=20000"})).committed(one_0, offset);
+    CHECK(status.ok() == (leader_of("__consumer_offsets") == responding));
+    if (status) CHECK(offset == 3);
+  });
+}
+
+TEST_CASE_METHOD(DeposalScene, "A consumer needs only its coordinator and its leader",
+                 "[deposal]") {
+  const int size = GENERATE(2, 5);
+  const std::string protocol = GENERATE("", "classic", "consumer");  // empty: assign()
+  const bool has_offset = GENERATE(false, true);
+  CAPTURE(size, protocol, has_offset);
+  set_size(size);
+  play([&] {
+    prepare();
+    (void)cluster().elect("one", 0, minibroker::Election::clean, 1, now());
+    if (has_offset) commit_at(1, 3);
+    for (int broker = 2; broker <= size; ++broker)
       cluster().cut(Party::all_clients(), Party::broker(broker), now());
-    Consumer consumer(options_at(1));
-    must(consumer.assign({one_0}));
-    CHECK(start_within(40s, consumer) == -1);
-    CHECK_THAT(warnings, Catch::Contains("cannot confirm that " + servers()[0]));
+    Producer producer(options({"bootstrap.servers=" + servers()[0]}));
+    Consumer consumer(
+        options_at(1, {"group.protocol=" + (protocol.empty() ? "classic" : protocol)}));
+    must(protocol.empty() ? consumer.assign({one_0}) : consumer.subscribe({"one"}));
+    for (Batch batch; consumer.assignment().empty(); self->sleep(100ms))
+      must(consumer.poll(batch, 0ms));
+    self->sleep(200ms);
+    must(producer.send("one", {}, "8").wait());
+    CHECK(start_within(1500ms, consumer) == (has_offset ? 3 : 8));
+    CHECK((warnings.find("cannot confirm") != std::string::npos) ==
+          (protocol.empty() && !has_offset));
   });
 }
 

@@ -101,7 +101,6 @@ TEST_CASE_METHOD(FailureScene, "A seek after an abort stands, unless its transac
 TEST_CASE_METHOD(FailureScene, "An abort keeps every bound consumer exact", "[failed batch]") {
   const std::string other_is = GENERATE("idle", "holding a batch", "in a transaction", "done");
   const std::string batch_is = GENERATE("dropped", "committed", "extended");
-  if (other_is == "idle" && batch_is == "extended") return;  // the same calls as "dropped"
   CAPTURE(other_is, batch_is);
   play([&] {
     LoopInstance it = holding_second_batch();
@@ -124,6 +123,55 @@ TEST_CASE_METHOD(FailureScene, "An abort keeps every bound consumer exact", "[fa
     }
     CHECK(copies_after(it) == numbers_below(6));
     CHECK(read(other) == (other_is == "done" ? Strings() : Strings{"x"}));
+  });
+}
+
+TEST_CASE_METHOD(FailureScene, "Records that were collected through aborts do not commit twice",
+                 "[failed batch]") {
+  const bool is_other_busy = GENERATE(false, true);
+  play([&] {
+    write(numbers_below(6));
+    LoopInstance it(loop_options());
+    Consumer other(loop_options({"group.id=other"}));
+    must(it.producer.init(other));
+    must(it.producer.init(it.consumer));
+    must(it.consumer.assign({one_0}));
+    for (int attempt = 0; attempt < 2; ++attempt) {
+      for (int turn = 0; turn < 3; ++turn) {
+        must(it.abort());
+        if (is_other_busy) must(it.producer.begin(other)), must(it.producer.commit());
+        it.poll();
+      }
+      must(it.begin());
+      for (int turn = 0; turn < 3; ++turn) must(it.send());
+      const Status status = it.producer.commit();
+      CHECK(status.next == NextStep::abort);
+      CHECK_THAT(status.text, Catch::Contains("collect records inside their transaction"));
+      must(it.abort());
+    }
+    CHECK(copies_after(it) == numbers_below(6));
+  });
+}
+
+TEST_CASE_METHOD(FailureScene, "A loop that keeps aborting follows a reset of its group",
+                 "[failed batch]") {
+  const bool fails_in_transaction = GENERATE(false, true);
+  const int reset = GENERATE(0, 4);
+  play([&] {
+    LoopInstance it = holding_second_batch();
+    for (int turn = 0; turn < 4; ++turn) {
+      REQUIRE(it.batch[0].offset == 2);
+      if (turn == 3) must(Consumer(loop_options()).commit({{one_0, reset}}));
+      if (fails_in_transaction) must(it.begin()), must(it.send());
+      must(it.abort());
+      CHECK(it.consumer.position(one_0) == 2);
+      it.poll();
+    }
+    CHECK(it.batch[0].offset == reset);
+    must(it.begin());
+    must(it.send());
+    must(it.producer.commit());
+    CHECK(group_offset() == reset + 2);
   });
 }
 
