@@ -85,13 +85,17 @@ asio::awaitable<void> Assignment::look_up_committed() {
   // With `none`, the application chooses the start if there is no offset, and may choose the end.
   const auto read =
       settings_.offset_reset == OffsetReset::none ? read_confirming_absence : read_stable_offsets;
-  for (CallOptions call;;) {
+  // After a rebalance, the confirmation costs nothing unless a retry leads to another coordinator.
+  CallOptions call{.confirms_coordinator = settings_.offset_reset != OffsetReset::earliest &&
+                                           cluster.has_confirmed_coordinator(group_id)};
+  while (true) {
     std::vector<TopicPartition> ids;
     std::vector<std::pair<Pointer, std::uint64_t>> waiting;
     for (const auto& [id, partition] : partitions_) {
       if (partition->start != Start::committed || partition->is_ready ||
           runtime_.now() < partition->not_before)
         continue;
+      if (partition->first_end) call.confirms_coordinator = true;
       ids.push_back(id);
       waiting.emplace_back(partition, partition->moves);
     }
@@ -107,10 +111,6 @@ asio::awaitable<void> Assignment::look_up_committed() {
     }
     Result<std::vector<FetchedOffset>> fetched = std::vector<FetchedOffset>(ids.size());
     if (!confirmed) fetched = confirmed.error();
-    call.confirms_coordinator =
-        (!call.fresh_lookup && cluster.has_confirmed_coordinator(group_id)) ||
-        std::ranges::any_of(waiting,
-                            [](const auto& it) { return it.first->first_end.has_value(); });
     if (fetched.ok() && !group_id.empty()) fetched = co_await read(cluster, group_, ids, call);
     std::string problem;
     call.fresh_lookup = !fetched;

@@ -45,7 +45,7 @@ Task<std::vector<FetchedOffset>> read_stable_offsets(ClusterClient& cluster, Gro
 Task<std::vector<FetchedOffset>> read_confirming_absence(ClusterClient& cluster, GroupMember& group,
                                                          std::vector<TopicPartition> partitions,
                                                          CallOptions call) {
-  call.confirms_coordinator = cluster.has_confirmed_coordinator(group.options().group_id);
+  if (cluster.has_confirmed_coordinator(group.options().group_id)) call.confirms_coordinator = true;
   Result<std::vector<FetchedOffset>> offsets =
       co_await read_stable_offsets(cluster, group, partitions, call);
   const auto is_absent = [](const FetchedOffset& it) {

@@ -75,14 +75,13 @@ TEST_CASE_METHOD(DeposalScene, "A deposed coordinator does not decide where a co
   play([&] {
     prepare();
     // Only a rebalance keeps an outdated offset from being believed.
-    const bool has_outdated_offset = is_member && dice.one_in(2);
-    if (has_outdated_offset) commit_at(1, dice.one_in(2) ? 1 : 6);
+    if (is_member && dice.one_in(2)) commit_at(1, dice.one_in(2) ? 1 : 6);
     cut_off_brokers_up_to(isolated);
     commit_at(size, 3);
 
     for (int broker = isolated + 1; is_behind_cut && broker <= size; ++broker)
       cluster().cut(Party::all_clients(), Party::broker(broker), now());
-    if (!has_outdated_offset && dice.one_in(2))
+    if (dice.one_in(2))
       refuse(ApiKey::offset_fetch, ErrorCode::not_coordinator, dice.between(1, 3));
     Consumer consumer(options_at(
         bootstrap, {dice.one_in(4) ? "auto.offset.reset=none" : "auto.offset.reset=latest"}));

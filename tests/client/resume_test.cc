@@ -237,8 +237,10 @@ TEST_CASE_METHOD(ResumeScene, "A new member does not rely on a deposed coordinat
     write(numbers_below(8));
     place_coordinator();
     LoopInstance old(loop_options({"request.timeout.ms=1000"}));
+    // Metadata from broker 1 would later show its departure, and the retries would avoid it.
     LoopInstance next(
-        loop_options({protocol, "auto.offset.reset=" + reset, "transactional.id=next"}));
+        loop_options({protocol, "auto.offset.reset=" + reset, "transactional.id=next",
+                      "bootstrap.servers=broker-3:9092,broker-1:9092,broker-2:9092"}));
     must(next.producer.init());
     must(old.consumer.assign({one_0}));
     if (has_old_offset) copy_batch(old);
