@@ -7,9 +7,11 @@ namespace fencepost::client {
 
 void FailedBatch::mark(std::uint64_t abort, Blame blame, bool is_demanded) {
   marked_abort_ = abort;
-  if (mark_ || !assignment_.has_uncommitted()) return;
   // Two consumers must not make each other's transactions abort for ever.
-  mark_ = Mark{{}, blame, blame != Blame::certain && !(is_demanded && has_refused_)};
+  const bool may_be_held = blame != Blame::certain && !(is_demanded && refusals_ > 1);
+  if (mark_ && may_be_held) mark_->may_be_held = true;
+  if (mark_ || !assignment_.has_uncommitted()) return;
+  mark_ = Mark{{}, blame, may_be_held};
   if (blame != Blame::unlikely)
     for (const TopicPartition& id : assignment_.partitions()) assignment_.find(id)->stored.reset();
   runtime_.monitor()->notify();
@@ -93,8 +95,9 @@ Failure FailedBatch::settle(std::uint64_t first_output) {
   }
   rewind();
   if (has_output)
-    has_refused_ = std::min(first_output, assignment_.last_poll()) < stale_output_before_;
-  if (has_output && has_refused_)
+    refusals_ =
+        std::min(first_output, assignment_.last_poll()) < stale_output_before_ ? refusals_ + 1 : 0;
+  if (has_output && refusals_ > 0)
     return Problem{Scope::transaction, Cause::aborted,
                    "an earlier abort() made the consumer repeat records whose output may be in "
                    "this transaction already (to avoid that, collect records inside their "

@@ -60,7 +60,7 @@ class FailedBatch {
   std::uint64_t marked_abort_ = 0;
   std::uint64_t missed_abort_ = 0;
   std::uint64_t stale_output_before_ = 0;  // earlier output may be for records that were rewound
-  bool has_refused_ = false;               // the last transaction with output, for that reason
+  std::uint64_t refusals_ = 0;             // in a row for that reason, of transactions with output
 };
 
 }  // namespace fencepost::client
