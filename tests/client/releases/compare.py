@@ -1,47 +1,23 @@
 """Runs generated transaction loops with today's library and with released ones.
 
-Wherever a release commits every record once, today's library must. The exception is a loop whose calls the releases
-understand in opposite ways: it may stand still, if it loses nothing, duplicates nothing and gets a warning.
+Wherever a release commits every record once, today's library must. The exception is a loop that calls abort() after a
+batch that it has filtered out or is still collecting. A loop whose batch has failed makes the same calls, and a release that
+lets the first go on loses the records of the second. So it may stand still, if it loses nothing, duplicates nothing and gets a warning.
 
 usage: compare.py BOOTSTRAP FIRST_SEED PROGRAMS DRIVER RELEASED_DRIVER...
 """
 
 import contextlib
-import subprocess
 import sys
 import uuid
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
 
-from loops import Design, Loop, MustAbort
+from driver import Driver, MustExit
+from loops import Design, Loop
 
-SETTINGS = ["enable.auto.commit=false", "auto.offset.reset=earliest", "linger.ms=0"]
-
-
-class MustExit(Exception):
-    """A call has returned an error at which the loop ends."""
-
-
-class Driver:
-    def __init__(self, program: str) -> None:
-        command = [program, "bootstrap.servers=" + sys.argv[1], *SETTINGS]
-        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-        self.calls: list[str] = []
-        self.has_warned = False
-
-    def __call__(self, *words: object) -> list[str]:
-        print(*words, file=self.process.stdin, flush=True)
-        step, warnings, *results = self.process.stdout.readline().split()
-        self.calls.append(" ".join(map(str, [*words, "->", step, *results])))
-        self.has_warned |= warnings != "0"
-        if step != "ok":
-            raise MustAbort if step == "abort" else MustExit(self.calls[-1])
-        return results
-
-    def close(self) -> None:
-        self.process.kill()
-        self.process.communicate()
+SETTINGS = ["enable.auto.commit=false", "auto.offset.reset=earliest", "linger.ms=0", "fetch.max.wait.ms=20"]
 
 
 class Outcome(NamedTuple):
@@ -58,7 +34,7 @@ class Outcome(NamedTuple):
 
 def run(program: str, seed: int) -> Outcome:
     prefix = uuid.uuid4().hex[:10] + "-"
-    with contextlib.closing(Driver(program)) as call:
+    with contextlib.closing(Driver(program, "bootstrap.servers=" + sys.argv[1], *SETTINGS)) as call:
         loop = Loop(seed, call, prefix)
         call("writer", "producer")
         for topic in [*loop.design.sources, "out"]:
@@ -90,14 +66,14 @@ def verdict_of(today: Outcome, released: list[Outcome]) -> str:
     if not any(exact):
         return "never exact"
     is_safe = today.has_warned and not today.lost and not today.repeated
-    return "stopped with a warning" if today.design.is_ambiguous() and not all(exact) and is_safe else "BROKEN"
+    return "stopped with a warning" if today.design.is_ambiguous() and is_safe else "BROKEN"
 
 
 def compare(seed: int) -> str:
     today, *released = (run(it, seed) for it in sys.argv[4:])
     verdict = verdict_of(today, released)
     if verdict == "BROKEN":
-        summary = f"BROKEN seed {seed}: {today.design}: missing {today.missing}, repeated {today.repeated}"
+        summary = f"BROKEN seed {seed}: {today.design}: {len(today.missing)} missing, lost {today.lost}, repeated {today.repeated}"
         print("\n  ".join([summary, *(today.calls if sys.argv[3] == "1" else [])]), flush=True)
     return verdict
 

@@ -52,12 +52,14 @@ class Driver {
   }
 
   Status call(Consumer& consumer, const std::string& verb, const Words& words) {
-    if (verb == "subscribe") return consumer.subscribe({words.at(0)});
+    if (verb == "subscribe")
+      return consumer.subscribe({words.at(0)}, {[&](auto&) { serve_only(consumer, {}); }});
     if (verb == "rewind") return consumer.rewind();
     if (verb == "poll") return poll(consumer, std::stol(words.at(0)));
     const TopicPartition partition{words.at(0), std::stoi(words.at(1))};
     if (verb == "assign") return consumer.incremental_assign({partition});
     if (verb == "seek") return consumer.seek(partition, std::stol(words.at(2)));
+    if (verb == "commit") return consumer.commit({{partition, std::stol(words.at(2))}});
     if (verb != "committed") std::abort();
     std::int64_t offset = -1;
     Status status = consumer.committed(partition, offset);
@@ -65,16 +67,30 @@ class Driver {
     return status;
   }
 
-  // Waits for records, unless every partition is at that end. So no result depends on a timeout.
+  static void serve_only(Consumer& consumer, const TopicPartition& chosen) {
+    const std::vector<TopicPartition> all = consumer.assignment();
+    for (const TopicPartition& it : all)
+      (void)(all.size() == 1 || it == chosen ? consumer.resume(it) : consumer.pause(it));
+  }
+
+  // Waits for records of the partition with the lowest position, unless that is at the end. So no
+  // result depends on a timeout, or on which Fetch returns first.
   Status poll(Consumer& consumer, std::int64_t end) {
-    const auto is_at_end = [&](const TopicPartition& it) { return consumer.position(it) >= end; };
-    for (int polls = 0; polls < 12'000; ++polls) {
+    const auto position = [&](const TopicPartition& it) {
+      return consumer.position(it).value_or(-1);
+    };
+    serve_only(consumer, {});
+    for (int polls = 0; polls < 6'000; ++polls) {
       Batch batch;
-      Status status = consumer.poll(batch, std::chrono::milliseconds(5));
+      Status status = consumer.poll(batch, std::chrono::milliseconds(polls == 0 ? 0 : 5));
       for (const ConsumedRecord& it : batch) results_.append(" ").append(it.value.value_or(""));
+      if (!status || !batch.empty()) return status;
       const std::vector<TopicPartition> all = consumer.assignment();
-      if (!status || !batch.empty() || (!all.empty() && std::ranges::all_of(all, is_at_end)))
-        return status;
+      const auto is_known = [&](const TopicPartition& it) { return position(it) >= 0; };
+      if (all.empty() || !std::ranges::all_of(all, is_known)) continue;
+      const TopicPartition& lowest = *std::ranges::min_element(all, {}, position);
+      if (position(lowest) >= end) return status;
+      serve_only(consumer, lowest);
     }
     return {.next = NextStep::retry, .text = "the consumer gets no records"};
   }

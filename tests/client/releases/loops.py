@@ -4,13 +4,11 @@ import random
 from collections.abc import Callable
 from typing import NamedTuple
 
+from driver import MustAbort
+
 RECORDS = 18  # in each partition
 BATCH = 3
 TURNS_MAX = 70
-
-
-class MustAbort(Exception):
-    """A call has returned NextStep::abort."""
 
 
 class Record(NamedTuple):
@@ -33,15 +31,16 @@ class Design(NamedTuple):
     keeps_others: bool  # after a failure, it still processes the batches of the other consumers
     has_guard: bool  # it calls abort() at the end of every turn
     filters: bool  # it opens no transaction for a batch without output
+    collector: str = ""  # this consumer's records are collected over several polls
 
     def is_ambiguous(self) -> bool:
         """Whether it polls on after an abort() just as a loop does that wants the records again."""
-        return self.has_guard and self.filters
+        return self.has_guard and (self.filters or bool(self.collector))
 
 
 def draw_design(dice: random.Random) -> Design:
     reactions = [("abort",), ("abort", "rewind"), ("rewind",), ("abort", "commit"), ("abort", "seek", "commit"), ("seek", "commit")]
-    return Design(
+    design = Design(
         sources=dice.choice(["a", "ab"]),
         partitions=dice.choice([1, 1, 2]),
         ownership=dice.choice(["subscribe", "assign", "lease"]),
@@ -53,6 +52,9 @@ def draw_design(dice: random.Random) -> Design:
         has_guard=dice.random() < 0.3,
         filters=dice.random() < 0.3,
     )
+    # With one consumer, collecting through a guard cannot be told from the ordinary retry of a batch.
+    can_collect = design.order != "begin first" and (len(design.sources) > 1 or not design.has_guard)
+    return design._replace(collector=dice.choice(design.sources)) if can_collect and dice.random() < 0.3 else design
 
 
 class Loop:
@@ -66,11 +68,15 @@ class Loop:
         self.wanted = [it for it in self.input if not design.filters or not BATCH <= it.offset < 3 * BATCH]
         self.bad = set(self.dice.sample(self.wanted, self.dice.randint(0, 3)))
         self.doomed = set(self.dice.sample(self.wanted, self.dice.randint(0, 3)))  # their first transaction aborts
+        self.collected: list[Record] = []
+        self.collected_max = BATCH * self.dice.randint(2, 3)
 
     def producer(self, *words: object) -> None:
         self.call(f"p{self.instance}", *words)
 
     def consumer(self, source: str, *words: object) -> list[str]:
+        if source == self.design.collector and words == ("rewind",):
+            self.collected = []
         return self.call(f"{source}{self.instance}", *words)
 
     def start(self) -> None:
@@ -112,6 +118,11 @@ class Loop:
     def process(self, source: str, batch: list[Record]) -> bool:
         """Returns False after a failure."""
         is_open = self.design.order == "begin first"
+        if source == self.design.collector:
+            self.collected += batch
+            if batch and len(self.collected) < self.collected_max:
+                return True
+            batch, self.collected = self.collected, []
         if not is_open and self.bad & set(batch) and not (batch := self.react(source, batch)):
             return False
         output = [it for it in batch if it in self.wanted]
@@ -144,7 +155,7 @@ class Loop:
 
     def turn(self) -> bool:
         """Returns whether there was input."""
-        design, instance = self.design, self.instance
+        design, instance, had_collected = self.design, self.instance, bool(self.collected)
         batches = {it: self.poll(it) for it in design.sources if design.order == "poll all first"}
         for source in design.sources:
             if design.order == "begin first":
@@ -154,7 +165,7 @@ class Loop:
             if not self.process(source, batches[source]) and (not design.keeps_others or instance != self.instance):
                 self.drop([it for it in batches if it > source and instance == self.instance])
                 return True
-        return any(batches.values())
+        return had_collected or any(batches.values())
 
     def drop(self, sources: list[str]) -> None:
         """A loop that has bound all its consumers may leave their batches to abort()."""
