@@ -18,30 +18,39 @@ constexpr Duration confirmation_lifetime = std::chrono::seconds(5);
 constexpr Duration contradiction_lifetime = std::chrono::seconds(1);
 constexpr std::size_t votes_max = 3;
 constexpr std::size_t coordinator_witnesses_max = 8;
-constexpr int handshake_round_trips = 8;  // with TLS and SCRAM
+constexpr int hearing_rounds = 4;
+constexpr int round_trips_of_round = 4;  // a question with TLS and SCRAM takes about nine
 
 // Shared with the questions, which may end after the ClusterClient is gone.
 struct Hearing {
-  static asio::awaitable<void> ask(std::shared_ptr<Hearing> self,
+  static asio::awaitable<void> ask(std::shared_ptr<Hearing> self, Address address,
                                    std::shared_ptr<Connection> witness, Task<Dialed> dialing) {
-    if (witness == nullptr && !self->is_over) {
+    if (witness == nullptr && !self->done.is_set()) {
       const Result<Dialed> dialed = co_await std::move(dialing);
       if (dialed.ok()) witness = self->own_connections.emplace_back(dialed->connection);
     }
-    if (witness != nullptr && !self->is_over) {
+    if (witness != nullptr && !self->done.is_set()) {
       const auto named = co_await coordinator_named_by(*witness, self->type, self->key);
-      if (named.ok() && named->error_code == protocol::ErrorCode::none) {
-        if (named->address != self->coordinator)
-          self->contradiction = witness->address() + " names " + to_string(named->address);
-        else if (self->votes_missing > 0)
-          --self->votes_missing;
-      }
+      if (named.ok() && named->error_code == protocol::ErrorCode::none)
+        co_return self->take_vote(address, named->address);
     }
-    if (--self->open_questions == 0 || self->is_decided()) self->done.set();
+    self->unasked.push_back(address);
   }
-  [[nodiscard]] bool is_decided() const { return votes_missing == 0 || !contradiction.empty(); }
+  void take_vote(const Address& witness, const Address& named) {
+    ++votes;
+    if (named == coordinator)
+      ++agreements;
+    else
+      contradiction = to_string(witness) + " names " + to_string(named);
+    if (is_confirmed() || votes == witnesses) done.set();
+  }
+  // They make a majority with the coordinator. Only a full one outvotes a witness that lags.
+  [[nodiscard]] std::size_t agreements_needed() const {
+    return std::min((witnesses + 1) / 2, contradiction.empty() ? votes_max : witnesses);
+  }
+  [[nodiscard]] bool is_confirmed() const { return agreements >= agreements_needed(); }
   void end() {
-    is_over = true;
+    done.set();
     for (const Interruption& it : dials)
       if (*it) (*it)();
     for (const std::shared_ptr<Connection>& it : own_connections) it->close();
@@ -51,12 +60,13 @@ struct Hearing {
   std::string key;
   Address coordinator;
   Event done;
-  std::size_t votes_missing = 0;
-  std::size_t open_questions = 0;
+  std::vector<Address> unasked;  // or asked in vain
+  std::size_t witnesses = unasked.size();
+  std::size_t votes = 0;
+  std::size_t agreements = 0;
   std::string contradiction = {};
   std::vector<Interruption> dials = {};
   std::vector<std::shared_ptr<Connection>> own_connections = {};
-  bool is_over = false;
 };
 
 }  // namespace
@@ -91,7 +101,7 @@ Task<void> ClusterClient::confirm_coordinator(const CoordinatorKey& key, const A
 
 // The witnesses come from the coordinator's own metadata. That of the true coordinator leaves out
 // the brokers that are cut off, and that of a deposed one includes the brokers that know better.
-// The first round asks as many as make a majority with the coordinator, and the second the others.
+// The first round asks only as many as have to agree, and each later one all that have not voted.
 Task<void> ClusterClient::ask_witnesses(const CoordinatorKey& key, const Address& address,
                                         Connection& coordinator, Instant deadline) {
   const asio::any_io_executor executor = co_await asio::this_coro::executor;
@@ -101,8 +111,8 @@ Task<void> ClusterClient::ask_witnesses(const CoordinatorKey& key, const Address
   const auto metadata = co_await coordinator.call(std::move(no_topics));
   if (!metadata) co_return Error{ErrorKind::cannot_connect, metadata.error().text};
   const Duration round_trip = std::min(clock_.now() - begin, slow_response);
-  const Duration round_time =
-      std::min(slow_response + handshake_round_trips * round_trip, (deadline - clock_.now()) / 4);
+  const Duration round_time = std::min(slow_response + round_trips_of_round * round_trip,
+                                       (deadline - clock_.now()) / (2 * hearing_rounds));
   std::vector<Address> witnesses;
   const auto& all = metadata->brokers;
   for (std::size_t i = 0; i < all.size(); ++i) {
@@ -111,33 +121,37 @@ Task<void> ClusterClient::ask_witnesses(const CoordinatorKey& key, const Address
   }
   std::stable_partition(witnesses.begin(), witnesses.end(),
                         [this](const Address& it) { return idle_connection(it) != nullptr; });
+  witnesses.resize(std::min(witnesses.size(), coordinator_witnesses_max));
+  if (witnesses.empty()) co_return Result<void>();
 
-  const std::size_t votes = std::min((witnesses.size() + 1) / 2, votes_max);
-  const auto hearing =
-      std::make_shared<Hearing>(Hearing{key.first, key.second, address, Event(executor), votes});
-  std::size_t asked = 0;
-  for (const std::size_t count : {votes, std::min(witnesses.size(), coordinator_witnesses_max)}) {
-    if (hearing->is_decided() || closings != closings_) break;
-    for (; asked < count; ++asked) {
-      ++hearing->open_questions;
-      hearing->done.reset();
-      Task<Dialed> dialing = dial(transport_, clock_, {witnesses[asked]}, options_.connection,
-                                  identity_, hearing->dials.emplace_back(new_interruption()));
+  const auto hearing = std::make_shared<Hearing>(
+      Hearing{key.first, key.second, address, Event(executor), witnesses});
+  for (int round = 0; round < hearing_rounds && !hearing->done.is_set() && closings == closings_;
+       ++round) {
+    std::vector<Address>& unasked = hearing->unasked;
+    for (std::size_t left = round == 0 ? hearing->agreements_needed() : unasked.size(); left > 0;
+         --left) {
+      const Address next = unasked.front();
+      unasked.erase(unasked.begin());
+      Task<Dialed> dialing = dial(transport_, clock_, {next}, options_.connection, identity_,
+                                  hearing->dials.emplace_back(new_interruption()));
       asio::co_spawn(executor,
-                     Hearing::ask(hearing, idle_connection(witnesses[asked]), std::move(dialing)),
+                     Hearing::ask(hearing, next, idle_connection(next), std::move(dialing)),
                      asio::detached);
     }
     co_await pause_until(hearing->done, clock_.now() + round_time);
   }
   hearing->end();
+  if (hearing->is_confirmed() || closings != closings_) co_return Result<void>();
   const std::string doubt =
       "cannot confirm that " + to_string(address) + " is still the coordinator of " + key.second;
   if (!hearing->contradiction.empty())
     co_return Error{ErrorKind::cannot_connect, doubt + ": " + hearing->contradiction};
-  if (hearing->votes_missing > 0 && closings == closings_)
-    warn("unconfirmed coordinator",
-         doubt + ", because too few other brokers respond; continuing with its offsets",
-         WarningCause::unreachable);
+  warn("unconfirmed coordinator",
+       doubt +
+           ", because too few other brokers respond; if it has been replaced, a start at the end "
+           "of the log can skip records",
+       WarningCause::unreachable);
   co_return Result<void>();
 }
 

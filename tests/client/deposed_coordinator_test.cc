@@ -146,9 +146,43 @@ TEST_CASE_METHOD(DeposalScene, "A consumer needs only its coordinator and its le
       must(consumer.poll(batch, 0ms));
     self->sleep(200ms);
     must(producer.send("one", {}, "8").wait());
-    CHECK(start_within(1500ms, consumer) == (has_offset ? 3 : 8));
+    CHECK(start_within(protocol.empty() && !has_offset ? 2500ms : 500ms, consumer) ==
+          (has_offset ? 3 : 8));
     CHECK((warnings.find("cannot confirm") != std::string::npos) ==
           (protocol.empty() && !has_offset));
+  });
+}
+
+TEST_CASE_METHOD(DeposalScene, "A broker that fails at first is asked again", "[deposal]") {
+  play([&] {
+    prepare();
+    cut_off_brokers_up_to(1);
+    commit_at(3, 3);
+    for (const int broker : {2, 3})
+      cluster().faults().add({.action = FaultAction::error,
+                              .api_key = ApiKey::find_coordinator,
+                              .to_broker = broker,
+                              .count = 2,
+                              .error = ErrorCode::coordinator_not_available});
+    Consumer consumer(options_at(1));
+    must(consumer.assign({one_0}));
+    CHECK(start_within(20s, consumer) == 3);
+  });
+}
+
+TEST_CASE_METHOD(DeposalScene, "A majority outvotes a broker whose metadata lags", "[deposal]") {
+  play([&] {
+    prepare();
+    cluster().cut(Party::broker(3), Party::controller(), now());
+    for (const auto& it : cluster().partitions(0))
+      if (it.topic != "one")
+        (void)cluster().elect(it.topic, it.index, minibroker::Election::clean, 2, now());
+    self->sleep(100ms);
+    Consumer consumer(options_at(2));
+    must(consumer.assign({one_0}));
+    // The leader, broker 3, is asked first.
+    REQUIRE(start_within(300ms, consumer) == -1);
+    CHECK(start_within(500ms, consumer) == 8);
   });
 }
 
