@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <asio/post.hpp>
 #include <atomic>
 #include <condition_variable>
@@ -19,16 +20,20 @@ namespace fencepost::client {
 struct CodecThreads::Queue {
   std::optional<asio::any_io_executor> executor;  // until stop()
   std::deque<Job> jobs;
+  std::chrono::steady_clock::duration used{};  // by its jobs
 };
 
 struct CodecThreads::Pool {
   static Pool& of_this_process();
   void serve();
 
-  const pid_t process = getpid();
+  const int process = getpid();
   std::mutex mutex;
   std::condition_variable has_news;
-  std::deque<std::shared_ptr<Queue>> turns;        // so that one client's backlog starves no other
+  // The queues with jobs. The one that has used the least time is next, so a slow codec starves
+  // none.
+  std::vector<std::shared_ptr<Queue>> turns;
+  std::chrono::steady_clock::duration least_used{};
   std::map<std::thread::id, std::thread> threads;  // one that is taken out has to end
   std::size_t unfinished_jobs = 0;
   std::size_t clients = 0;
@@ -52,14 +57,16 @@ void CodecThreads::Pool::serve() {
   while (has_news.wait_for(lock, idle_time_max,
                            [&] { return !turns.empty() || !threads.contains(self); })) {
     if (!threads.contains(self)) return;
-    const std::shared_ptr<Queue> queue = std::move(turns.front());
-    turns.pop_front();
+    const std::shared_ptr<Queue> queue = *std::ranges::min_element(turns, {}, &Queue::used);
+    least_used = queue->used;
     Job job = std::move(queue->jobs.front());
     queue->jobs.pop_front();
-    if (!queue->jobs.empty()) turns.push_back(queue);
+    if (queue->jobs.empty()) std::erase(turns, queue);
     lock.unlock();
+    const auto begin = std::chrono::steady_clock::now();
     std::exchange(job.work, nullptr)(codecs);
     lock.lock();
+    queue->used += std::chrono::steady_clock::now() - begin;
     --unfinished_jobs;
     if (queue->executor) asio::post(*queue->executor, std::move(job.done));
   }
@@ -85,6 +92,7 @@ void CodecThreads::submit(Job job) {
     return asio::post(*queue_->executor, std::move(job.done));
   }
   if (queue_->jobs.empty()) pool_.turns.push_back(queue_);
+  queue_->used = std::max(queue_->used, pool_.least_used);  // idle time earns no credit
   queue_->jobs.push_back(std::move(job));
   ++pool_.unfinished_jobs;
   lock.unlock();

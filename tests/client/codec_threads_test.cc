@@ -18,7 +18,7 @@ namespace {
 struct PoolScene {
   // The job waits at the gate.
   void submit(CodecThreads& client, char name) {
-    const auto thread = std::make_shared<pid_t>();
+    const auto thread = std::make_shared<int>();
     client.submit({[this, thread](protocol::Codecs&) {
                      *thread = gettid();
                      has_begun = true;
@@ -39,21 +39,22 @@ struct PoolScene {
   std::atomic<bool> has_begun = false;
   std::latch gate{1};
   std::string finished;
-  std::set<pid_t> threads;
+  std::set<int> threads;
   CodecThreads first{context.get_executor(), 1};
   CodecThreads second{context.get_executor(), 1};
 };
 
 }  // namespace
 
-TEST_CASE_METHOD(PoolScene, "Clients take turns on the same threads", "[codec threads]") {
+TEST_CASE_METHOD(PoolScene, "Clients share the threads, and the least served goes first",
+                 "[codec threads]") {
   submit(first, '-');
   has_begun.wait(false);
   for (const char name : {'a', 'b', 'c'}) submit(first, name);
   for (const char name : {'1', '2'}) submit(second, name);
   gate.count_down();
   await_jobs(6);
-  CHECK(finished == "-a1b2c");
+  CHECK(finished.starts_with("-1"));
   CHECK(threads.size() == 1);
 }
 
@@ -84,7 +85,7 @@ TEST_CASE_METHOD(PoolScene, "An idle thread ends, and the next job starts anothe
 TEST_CASE_METHOD(PoolScene, "A forked child starts its own threads", "[codec threads]") {
   submit(first, 'a');
   has_begun.wait(false);
-  const pid_t child = fork();
+  const int child = fork();
   if (child == 0) {
     alarm(60);
     CodecThreads own(context.get_executor(), 1);
