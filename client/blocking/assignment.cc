@@ -157,6 +157,7 @@ void Assignment::note_taken(Partition& partition, Checkpoint::Position from,
   const Instant now = runtime_.now();
   const ConsumedRecord& first = records.front();
   if (first.offset != from.offset) from = {first.offset, first.leader_epoch};
+  delivered_count_ += records.size();
   partition.delivered_topic_id = partition.topic_id;
   partition.checkpoint->note_delivery(from, records.back().offset + 1, last_poll_, now);
   if (std::exchange(progress.last_batch, first.offset) >= first.offset)

@@ -120,6 +120,7 @@ class Assignment {
   [[nodiscard]] bool awaits_poll() const { return awaits_poll_; }
   void note_poll();
   [[nodiscard]] std::uint64_t last_poll() const { return last_poll_; }
+  [[nodiscard]] std::uint64_t delivered_count() const { return delivered_count_; }
 
   [[nodiscard]] bool has_news() const { return !ready_.empty(); }
   // Takes records of the partitions in turn. A problem is returned only with an empty batch.
@@ -202,6 +203,7 @@ class Assignment {
   // Those that ask the group at the next poll, unless they have made more moves than this.
   std::vector<std::pair<Pointer, std::uint64_t>> stuck_;
   std::uint64_t last_poll_ = 0;  // an event
+  std::uint64_t delivered_count_ = 0;
   Instant progressed_at_ = runtime_.now();
   bool is_transactional_ = settings_.is_exactly_once;
   bool has_rewound_ = false;

@@ -56,7 +56,8 @@ void Assignment::note_poll() {
   awaits_poll_ = false;
   last_poll_ = runtime_.host().event_number();
   for (const auto& [partition, moves] : std::exchange(stuck_, {}))
-    if (partition->moves == moves && !partition->checkpoint->state().staged)
+    if (partition->moves == moves && !partition->is_paused &&
+        !partition->checkpoint->state().staged)
       move(*partition, Start::committed);
 }
 

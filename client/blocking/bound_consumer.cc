@@ -17,7 +17,7 @@ Failure BoundConsumer::begin(std::uint64_t event, std::uint64_t last_abort) {
   return receiver_->join_transaction(event);
 }
 
-Failure BoundConsumer::take_offsets(std::uint64_t first_output,
+Failure BoundConsumer::take_offsets(std::uint64_t first_output, std::uint64_t output_count,
                                     std::vector<CommittedOffset>& offsets,
                                     ConsumerGroupMetadata& group) const {
   const Lock lock = monitor_->enter();
@@ -28,7 +28,7 @@ Failure BoundConsumer::take_offsets(std::uint64_t first_output,
     return wrong_call("an exception may have interrupted the last batch", "call abort()");
   Assignment& assignment = receiver_->assignment();
   assignment.claim(begin_event_);
-  Failure unsettled = receiver_->failed_batch().settle(first_output);
+  Failure unsettled = receiver_->failed_batch().settle(first_output, output_count);
   offsets = assignment.delivered_positions(false);
   group = receiver_->group_metadata();
   if (const std::optional<TopicPartition>& id = assignment.orphaned())

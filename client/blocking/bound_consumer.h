@@ -24,8 +24,8 @@ class BoundConsumer {
   void end() { begin_event_ = between_transactions; }
   [[nodiscard]] bool has_begun() const { return begin_event_ != between_transactions; }
   // The arguments of Sender::send_offsets(), or why the transaction must not commit.
-  Failure take_offsets(std::uint64_t first_output, std::vector<CommittedOffset>& offsets,
-                       ConsumerGroupMetadata& group) const;
+  Failure take_offsets(std::uint64_t first_output, std::uint64_t output_count,
+                       std::vector<CommittedOffset>& offsets, ConsumerGroupMetadata& group) const;
   void rewind() const;
   [[nodiscard]] bool has_uncommitted() const;
   [[nodiscard]] bool has_polled_since(std::uint64_t event) const;

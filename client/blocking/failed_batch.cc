@@ -5,13 +5,30 @@
 
 namespace fencepost::client {
 
+namespace {
+
+// It leaves out the records that a seek has handed back, but includes gaps in the log.
+std::uint64_t uncommitted_span(const Assignment& assignment) {
+  std::uint64_t span = 0;
+  for (const TopicPartition& id : assignment.partitions()) {
+    const Checkpoint::Work work = assignment.find(id)->checkpoint->state().work;
+    const std::int64_t begin = std::max<std::int64_t>(work.resume.offset, 0);
+    if (work.is_uncommitted() && work.end > begin)
+      span += static_cast<std::uint64_t>(work.end - begin);
+  }
+  return span;
+}
+
+}  // namespace
+
 void FailedBatch::mark(std::uint64_t abort, Blame blame, bool is_demanded) {
   marked_abort_ = abort;
-  // Two consumers must not make each other's transactions abort for ever.
-  const bool may_be_held = blame != Blame::certain && !(is_demanded && refusals_ > 1);
-  if (mark_ && may_be_held) mark_->may_be_held = true;
+  const bool may_be_collected = blame != Blame::certain && !is_demanded;
+  if (mark_ && may_be_collected) mark_->may_be_collected = true;
   if (mark_ || !assignment_.has_uncommitted()) return;
-  mark_ = Mark{{}, blame, may_be_held};
+  // Two consumers must not make each other's transactions abort for ever.
+  mark_ =
+      Mark{{}, blame, blame >= Blame::likely && !(is_demanded && has_refused_), may_be_collected};
   if (blame != Blame::unlikely)
     for (const TopicPartition& id : assignment_.partitions()) assignment_.find(id)->stored.reset();
   runtime_.monitor()->notify();
@@ -32,6 +49,7 @@ void FailedBatch::note_seek(const TopicPartition& id) {
 void FailedBatch::clear() {
   mark_.reset();
   stale_output_before_ = 0;
+  delivered_at_rewind_.reset();
 }
 
 std::optional<Checkpoint::Position> FailedBatch::resume_position(const TopicPartition& id) const {
@@ -67,7 +85,10 @@ void FailedBatch::rewind() {
   }
   const Mark mark = *std::exchange(mark_, std::nullopt);
   if (!assignment_.forget_orphaned() && first.empty()) return;
-  if (mark.may_be_held)
+  if (mark.may_be_collected && mark.sought.empty())
+    delivered_at_rewind_ = assignment_.delivered_count();
+  // A loop that seeks after each abort would meet the same refusal for ever.
+  if (mark.may_be_held && (!has_refused_ || mark.sought.empty()))
     stale_output_before_ = UINT64_MAX;
   else if (mark.sought.empty())
     stale_output_before_ = std::max(stale_output_before_, runtime_.host().event_number());
@@ -87,17 +108,22 @@ void FailedBatch::warn_of_claim() {
                           WarningCause::transaction);
 }
 
-Failure FailedBatch::settle(std::uint64_t first_output) {
+Failure FailedBatch::settle(std::uint64_t first_output, std::uint64_t output_count) {
   const bool has_output = first_output != 0;
   if (mark_ && has_output && mark_->sought.empty()) {
     if (mark_->blame != Blame::unlikely) warn_of_claim();
     mark_.reset();
   }
   rewind();
-  if (has_output)
-    refusals_ =
-        std::min(first_output, assignment_.last_poll()) < stale_output_before_ ? refusals_ + 1 : 0;
-  if (has_output && refusals_ > 0)
+  if (has_output) {
+    // A loop that retries a batch makes the same calls as one that has collected each copy of it.
+    // Refusing both would keep the first from ever getting past a bad record.
+    const std::optional<std::uint64_t> before = std::exchange(delivered_at_rewind_, std::nullopt);
+    has_refused_ = std::min(first_output, assignment_.last_poll()) < stale_output_before_ ||
+                   (before && output_count > std::min(assignment_.delivered_count() - *before,
+                                                      uncommitted_span(assignment_)));
+  }
+  if (has_output && has_refused_)
     return Problem{Scope::transaction, Cause::aborted,
                    "an earlier abort() made the consumer repeat records whose output may be in "
                    "this transaction already (to avoid that, collect records inside their "

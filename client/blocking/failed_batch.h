@@ -17,7 +17,8 @@ class FailedBatch {
   // Whether the abort was for these records. If it was not, the application may still hold them.
   enum class Blame {
     certain,   // no other consumer is bound
-    likely,    // this one was bound last, or is the only one with new records
+    sole,      // no other has records
+    likely,    // another consumer has records too, but this one was bound last
     unlikely,  // so its positions and seeks work as if there had been no abort
   };
 
@@ -41,14 +42,15 @@ class FailedBatch {
   void rewind();
   // Gives the marked records to a committing transaction, or rewinds them. `first_output` is the
   // event of its first record, or 0. Fails if the commit could skip or duplicate records.
-  Failure settle(std::uint64_t first_output);
+  Failure settle(std::uint64_t first_output, std::uint64_t output_count);
 
  private:
   struct Mark {
     std::set<TopicPartition> sought;
     Blame blame = Blame::certain;
-    bool may_be_held = false;      // by the application
-    bool has_transaction = false;  // one has begun since
+    bool may_be_held = false;       // by the application
+    bool may_be_collected = false;  // the abort may be that of a scope guard
+    bool has_transaction = false;   // one has begun since
   };
 
   void warn_of_claim();
@@ -60,7 +62,8 @@ class FailedBatch {
   std::uint64_t marked_abort_ = 0;
   std::uint64_t missed_abort_ = 0;
   std::uint64_t stale_output_before_ = 0;  // earlier output may be for records that were rewound
-  std::uint64_t refusals_ = 0;             // in a row for that reason, of transactions with output
+  std::optional<std::uint64_t> delivered_at_rewind_;  // of records that may be collected
+  bool has_refused_ = false;  // the last transaction with output, for that reason
 };
 
 }  // namespace fencepost::client

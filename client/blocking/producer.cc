@@ -44,8 +44,9 @@ struct Producer::State {
     ConsumerGroupMetadata group;
     const BoundConsumer source = consumers.back();
     const std::uint64_t first_output = sender.first_output();
+    const std::uint64_t output_count = sender.output_count();
     lock.unlock();
-    const Failure refusal = source.take_offsets(first_output, offsets, group);
+    const Failure refusal = source.take_offsets(first_output, output_count, offsets, group);
     lock.lock();
     has_refusal = refusal.has_value();
     if (refusal) sender.note_failure(*refusal);
@@ -91,12 +92,13 @@ struct Producer::State {
     for (const BoundConsumer& it : all) batches += it.has_uncommitted() ? 1 : 0;
     for (const BoundConsumer& it : all) {
       using Blame = FailedBatch::Blame;
+      const bool is_last = &it == &all.back();
       // A batch that was held through another consumer's transaction may meet that one's scope
       // guard.
-      const bool is_likely =
-          &it == &all.back() || (batches <= 1 && it.has_polled_since(last_begin));
-      const Blame doubtful = is_likely ? Blame::likely : Blame::unlikely;
-      it.fail_batch(last_abort, all.size() == 1 ? Blame::certain : doubtful, is_demanded);
+      const bool is_sole = batches <= 1 && (is_last || it.has_polled_since(last_begin));
+      const Blame doubtful = is_last ? Blame::likely : Blame::unlikely;
+      const Blame sole = all.size() == 1 ? Blame::certain : Blame::sole;
+      it.fail_batch(last_abort, is_sole ? sole : doubtful, is_demanded);
     }
     lock.lock();
   }

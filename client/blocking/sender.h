@@ -44,6 +44,7 @@ class Sender {
   [[nodiscard]] bool is_step_running() const { return is_step_running_; }
   // The event of the open transaction's first record, or 0.
   [[nodiscard]] std::uint64_t first_output() const { return transaction_.first_output; }
+  [[nodiscard]] std::uint64_t output_count() const { return transaction_.output_count; }
   // The event at which the last transaction began, or 0.
   [[nodiscard]] std::uint64_t last_begin() const { return transaction_.begin_event; }
   Runtime& runtime() { return runtime_; }
@@ -60,6 +61,7 @@ class Sender {
   struct Contents {
     std::uint64_t begin_event = 0;
     std::uint64_t first_output = 0;
+    std::uint64_t output_count = 0;
     std::vector<PartitionOffset> offsets = {};
     bool has_unstored_input = false;  // send_offsets() got nothing, for lack of store_offset()
   };

@@ -70,7 +70,10 @@ void Sender::send(Lock& lock, const OutgoingRecord& record, Delivery* delivery,
     if (failure && is_closing_) failure = why_no_records();
     borrow_record(borrowed_, record);  // another thread may have used it meanwhile
   }
-  if (!failure) return enqueue(router_.choose(record, bytes), borrowed_, delivery, callback);
+  if (!failure) {
+    note_output();
+    return enqueue(router_.choose(record, bytes), borrowed_, delivery, callback);
+  }
   const Problem problem = note_refusal(*failure);
   if (delivery != nullptr)
     delivery->refusal_ = std::make_shared<const Status>(runtime_.report(problem));
@@ -126,7 +129,6 @@ void Sender::take_routed(UnroutedRecords::Entry& entry, const Failure& failure) 
 
 void Sender::enqueue(const TopicPartition& partition, protocol::NewRecord& record,
                      Delivery* delivery, DeliveryCallback& callback) {
-  note_output();
   ProduceBatch& batch = *pipeline_.enqueue(partition, record);
   if (delivery == nullptr && !callback) return;
   if (batch.receipt == nullptr)
@@ -139,7 +141,7 @@ void Sender::enqueue(const TopicPartition& partition, protocol::NewRecord& recor
 }
 
 void Sender::note_output() {
-  if (transaction_.first_output == 0) transaction_.first_output = runtime_.host().event_number();
+  if (transaction_.output_count++ == 0) transaction_.first_output = runtime_.host().event_number();
 }
 
 Problem Sender::note_refusal(Problem problem) {

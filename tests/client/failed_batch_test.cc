@@ -153,6 +153,41 @@ TEST_CASE_METHOD(FailureScene, "Records that were collected through aborts do no
   });
 }
 
+TEST_CASE_METHOD(FailureScene, "An idle second consumer does not block a commit after a seek",
+                 "[failed batch]") {
+  play([&] {
+    write(numbers_below(2));
+    write({"filtered"}, {"two", 1});
+    LoopInstance it(loop_options());
+    Consumer other(loop_options({"group.id=other"}));
+    must(it.producer.init(other));
+    must(it.producer.init(it.consumer));
+    must(it.consumer.assign({one_0, {"two", 1}}));
+    REQUIRE(read(it.consumer).size() == 3);
+    must(it.abort());
+    must(it.consumer.seek(one_0, 1));
+    must(it.begin());
+    it.producer.send({"two", {}, "0", {}, 0});
+    must(it.producer.commit());
+    CHECK(group_offset() == 1);
+  });
+}
+
+TEST_CASE_METHOD(FailureScene, "An idle second consumer does not block a retried batch",
+                 "[failed batch]") {
+  play([&] {
+    LoopInstance it = holding_second_batch();
+    Consumer other(loop_options({"group.id=other"}));
+    must(it.producer.init(other));
+    for (int attempt = 0; attempt < 3; ++attempt) must(it.abort()), it.poll();
+    must(it.begin());
+    for (const ConsumedRecord& record : it.batch)
+      must(it.producer.try_send({"two", {}, record.value, {}, 0}, {}));
+    must(it.producer.commit());
+    CHECK(copies() == numbers_below(4));
+  });
+}
+
 TEST_CASE_METHOD(FailureScene, "A loop that keeps aborting follows a reset of its group",
                  "[failed batch]") {
   const bool fails_in_transaction = GENERATE(false, true);

@@ -52,9 +52,10 @@ def draw_design(dice: random.Random) -> Design:
         has_guard=dice.random() < 0.3,
         filters=dice.random() < 0.3,
     )
-    # With one consumer, collecting through a guard cannot be told from the ordinary retry of a batch.
-    can_collect = design.order != "begin first" and (len(design.sources) > 1 or not design.has_guard)
-    return design._replace(collector=dice.choice(design.sources)) if can_collect and dice.random() < 0.3 else design
+    if design.order == "begin first" or dice.random() >= 0.1:
+        return design
+    # The client notices collected copies only by their number, and only with several bound consumers.
+    return design._replace(collector=dice.choice("ab"), sources="ab", binds=True, binds_at_init=True, has_guard=True, filters=False)
 
 
 class Loop:
