@@ -64,6 +64,8 @@ enum class EventCause {
   newer_format,
   newer_deployment,
   adopted_state,
+  // A takeover follows the group past records that the snapshots lack, up to `offset`.
+  offset_ahead,
 };
 
 // What was done about the cause.

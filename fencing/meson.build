@@ -10,6 +10,7 @@ fencing_sources = files(
   'snapshot_writer.cc',
   'stored_positions.cc',
   'takeover.cc',
+  'takeover_rule.cc',
   'topic_check.cc',
   'deployment/change.cc',
   'deployment/deployment.cc',

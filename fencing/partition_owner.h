@@ -11,6 +11,7 @@
 #include "fencing/recover_snapshots.h"
 #include "fencing/safety_policy.h"
 #include "fencing/snapshot_writer.h"
+#include "fencing/takeover_rule.h"
 
 namespace fencepost::fencing {
 
@@ -32,9 +33,12 @@ struct PartitionOwnerOptions {
   bool starts_at_end = false;   // of the input, when there are neither snapshots nor an offset
   Uuid last_input_id = {};      // from an earlier takeover; used when no topic id is stored
   bool verifies_state = false;  // the caller compares the state with the offset's checksum
-  // Unless the group's offset names this number already, that offset is trusted even if both topics
-  // have other ids. The caller has to commit the number; see CommittedState.
+  // Unless the group's offset or its copy names this number already, the snapshots are trusted even
+  // if both topics have other ids. The caller has to commit the number; see CommittedState.
   std::uint32_t adoption = 0;
+  // With verifies_state, it is called when the snapshots have been read. The caller has to act on a
+  // mismatch in TakenOver::verdict, and to drop a kept state that is not verified there.
+  [[no_unique_address]] std::function<RestoredState()> describe_state = {};
 };
 
 struct TakenOver {
@@ -52,6 +56,7 @@ struct TakenOver {
   bool is_offset_behind = false;     // the snapshots hold input at or after the group's offset
   bool may_adopt = false;            // the group has an offset, and the adoption is unused
   bool starts_over = false;  // the snapshots are for another input, of which nothing was folded
+  TakeoverVerdict verdict = {};
 };
 
 std::string transactional_id_of(const PartitionOwnerOptions& options);

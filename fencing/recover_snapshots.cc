@@ -212,6 +212,24 @@ void warn(const RecoveryOptions& options, const TopicPartition& partition,
                       std::to_string(recovery.last_stable_offset)});
 }
 
+void deliver_snapshot(const protocol::Record& record, bool is_borrowed,
+                      const RecoveryOptions& options, Recovery& recovery) {
+  if (options.on_record_view) {
+    options.on_record_view(record);
+  } else if (options.on_record && is_borrowed) {
+    options.on_record(client::owning_copy(record));
+  } else if (options.on_record) {
+    options.on_record(record);
+  } else if (!is_position_record(record)) {
+    const std::string key(record.key.has_value() ? record.key->text() : std::string_view());
+    // A slice would keep its whole Fetch response in memory.
+    if (record.value.has_value())
+      recovery.snapshots[key] = SharedBytes::copy_of(record.value->view());
+    else
+      recovery.snapshots.erase(key);
+  }
+}
+
 void apply(const protocol::Record& record, bool is_borrowed, const RecoveryOptions& options,
            Progress* progress) {
   Recovery& recovery = progress->recovery;
@@ -220,27 +238,17 @@ void apply(const protocol::Record& record, bool is_borrowed, const RecoveryOptio
   const bool is_counted = !is_position || std::ranges::count(record.headers, flush_header_name,
                                                              &protocol::RecordHeader::key) > 0;
   if (is_counted) ++recovery.records_read;
-  if (options.on_record_view) {
-    options.on_record_view(record);
-  } else if (options.on_record && is_borrowed) {
-    options.on_record(client::owning_copy(record));
-  } else if (options.on_record) {
-    options.on_record(record);
-  } else if (!is_position) {
-    const std::string key(record.key.has_value() ? record.key->text() : std::string_view());
-    // A slice would keep its whole Fetch response in memory.
-    if (record.value.has_value())
-      recovery.snapshots[key] = SharedBytes::copy_of(record.value->view());
-    else
-      recovery.snapshots.erase(key);
-  }
+  if (options.shows_reserved_keys || !is_reserved_snapshot(record))
+    deliver_snapshot(record, is_borrowed, options, recovery);
+  if (is_position && !record.value && has_source(record)) recovery.position_copy.clear();
   for (const protocol::RecordHeader& header : record.headers) {
     if (header.key == format_header_name && header.value.has_value())
       recovery.format = parse_number<std::int64_t>(header.value->text()).value_or(0);
+    // If this flush has a copy, it comes in a later header.
+    if (header.key == flush_header_name) recovery.position_copy.clear();
     if (header.key == position_header_name && header.value.has_value())
       recovery.position_copy = header.value->text();
     if (header.key != source_header_name || !is_counted) continue;
-    recovery.position_copy.clear();  // if this record has one, it comes in a later header
     progress->source.offset = record.offset;
     progress->source.text = header.value.has_value() ? header.value->text() : std::string_view();
   }

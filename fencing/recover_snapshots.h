@@ -65,6 +65,9 @@ struct RecoveryOptions {
   // Replaces on_warning and on_stall. An event that is `failed` or `refused` gives the cause of the
   // error that the call is about to return.
   [[no_unique_address]] EventCallback on_event = {};
+  // Whether the callbacks get the Processor's own records too, and Recovery::snapshots the
+  // watermarks of a stage.
+  bool shows_reserved_keys = false;
 
   // Passes a warning or a stall to its callback.
   void notify(const ProcessorEvent& event) const;

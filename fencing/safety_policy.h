@@ -16,6 +16,7 @@ struct SafetyPolicy {
   // There are snapshots but no committed offset, as after offsets.retention.minutes. With
   // `earliest`, a Processor resumes exactly, from the copy of the offset in its snapshots. Without
   // a copy, replaying input can bring back a removed key whose tombstone has been compacted away.
+  // Under `refuse`, a partition that never had state or output processes its input again.
   OffsetReset on_missing_offset = OffsetReset::refuse;
   // Records are gone: the offset is out of range, the input was truncated, either topic was
   // deleted and recreated, or the snapshots do not match the checksum committed with the offset.

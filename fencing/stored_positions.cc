@@ -59,6 +59,12 @@ bool has_source(const protocol::Record& snapshot) {
   return find_source_header(snapshot) != snapshot.headers.end();
 }
 
+bool is_reserved_snapshot(const protocol::Record& record) {
+  const std::string_view key = record.key ? record.key->text() : std::string_view();
+  return (key == position_key || key == takeover_probe_key || key == watermark_key) &&
+         has_source(record);
+}
+
 Result<SnapshotSource> source_of(const protocol::Record& snapshot) {
   const auto header = find_source_header(snapshot);
   std::vector<std::string> fields;

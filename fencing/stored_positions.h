@@ -19,13 +19,16 @@ namespace fencepost::fencing {
 // tombstone that carries the input position of a flush whose last output changed no key.
 inline constexpr std::string_view takeover_probe_key = "__fencepost_takeover";
 
-// The key of the position record, which carries the PositionCopy of a flush without any other
-// record that compaction keeps. Its value is empty, and it is no part of the state.
+// The key of the position record, which carries the PositionCopy of a partition without live keys.
+// Its value is empty, and it is no part of the state.
 inline constexpr std::string_view position_key = "__fencepost_position";
 
 inline bool is_position_record(const protocol::Record& record) {
   return record.key && record.key->text() == position_key;
 }
+
+// Whether a Processor has written it to a snapshot topic under one of its own keys.
+bool is_reserved_snapshot(const protocol::Record& record);
 
 // Its value is "OFFSET:LEADER_EPOCH:TOPIC_ID".
 inline constexpr std::string_view source_header_name = "fencepost.input";
@@ -123,7 +126,7 @@ std::optional<CommittedState> parse_committed_state(std::string_view metadata);
 // The FORMAT of any offset's metadata, whatever its other fields mean; 0 without one.
 std::int64_t parse_format(std::string_view metadata);
 
-// The group's offset as the snapshots keep it, for an owner that finds it expired.
+// The group's offset as the snapshots keep it. Unlike the group's, it cannot expire or be reset.
 struct PositionCopy {
   std::int64_t offset = -1;
   std::int32_t leader_epoch = -1;

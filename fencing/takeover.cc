@@ -11,6 +11,7 @@ namespace fencepost::fencing {
 namespace {
 
 using client::Task;
+using TakeoverStart = TakeoverVerdict::Start;
 
 // A program without a warning callback must still learn that its state is at risk.
 void warn_of_risk(const PartitionOwnerOptions& options, const ProcessorEvent& event) {
@@ -33,8 +34,7 @@ Task<client::FetchedOffset> fetch_stable_offset(client::ClusterClient& cluster,
   reading.retries.backoff_first = milliseconds(5);
   reading.retries.repeat_unknown_outcome = true;
   reading.retries.should_stop = options.recovery.should_stop;
-  // A deposed coordinator may have no offset, and a start at the end would then skip input.
-  reading.confirms_coordinator = doubts_coordinator || options.starts_at_end;
+  reading.confirms_coordinator = doubts_coordinator;
   bool is_warned = false;
   reading.on_unstable = [&] {
     if (std::exchange(is_warned, true)) return;
@@ -65,117 +65,104 @@ Task<InputPosition> input_boundary(client::ClusterClient& cluster,
   co_return InputPosition(found->offset);
 }
 
-// After a truncation, a later leader's records have lower offsets than the lost ones.
-bool is_later(const InputPosition& one, const InputPosition& other) {
-  const bool epochs_decide =
-      one.leader_epoch >= 0 && other.leader_epoch >= 0 && one.leader_epoch != other.leader_epoch;
-  return epochs_decide ? one.leader_epoch > other.leader_epoch : one.offset > other.offset;
+// Fills in what follows from the recovery and that offset.
+void judge_offset(const PartitionOwnerOptions& options, const client::FetchedOffset& committed,
+                  const std::optional<RestoredState>& state, TakenOver& taken) {
+  const TakeoverFacts facts{
+      .group_id = options.group_id,
+      .input = options.input,
+      .snapshots = options.snapshots,
+      .on_missing_offset = options.safety.on_missing_offset,
+      .starts_at_end = options.starts_at_end,
+      .verifies_state = options.verifies_state,
+      .adoption = options.adoption,
+      .last_input_id = options.last_input_id,
+      .topic_ids = taken.topic_ids,
+      .offset = InputPosition(committed.offset, committed.leader_epoch),
+      .metadata = committed.offset >= 0 ? committed.metadata : "",
+      .had_owner = options.recovery.replicated_offset > 0,
+      .has_snapshots = taken.recovery.records_read > 0,
+      .newest_source = taken.recovery.newest_source,
+      .copy = PositionCopy::parse(taken.recovery.position_copy),
+      .state = state,
+  };
+  const TakeoverVerdict& verdict = taken.verdict = judge_takeover(facts);
+  taken.position = verdict.position;
+  taken.committed_offset = committed.offset;
+  taken.offset_metadata = facts.copy && verdict.uses_copy && !parse_committed_state(facts.metadata)
+                              ? facts.copy->metadata
+                              : facts.metadata;
+  taken.is_input_recreated = verdict.is_input_recreated;
+  taken.is_offset_behind = verdict.is_offset_behind;
+  taken.may_adopt = verdict.may_adopt;
+  taken.starts_over = verdict.starts_over;
+  taken.needs_commit =
+      verdict.start == TakeoverStart::as_new
+          ? options.starts_at_end || verdict.starts_over
+          : verdict.uses_copy || parse_offset_metadata(facts.metadata) != taken.topic_ids;
 }
 
-// Only a caller that verifies the state can tell whether the copy belongs to it.
-std::optional<PositionCopy> usable_copy(const PartitionOwnerOptions& options,
-                                        const TakenOver& taken) {
-  std::optional<PositionCopy> copy = PositionCopy::parse(taken.recovery.position_copy);
-  if (!copy || !options.verifies_state ||
-      is_recreated(parse_offset_metadata(copy->metadata).input, taken.topic_ids.input))
-    return std::nullopt;
-  return copy;
-}
-
-// Such a stage has stored only watermarks.
-bool has_never_folded(const Recovery& recovery) {
-  const std::optional<PositionCopy> copy = PositionCopy::parse(recovery.position_copy);
-  return copy && parse_committed_state(copy->metadata).value_or(CommittedState()).is_unused;
-}
-
-// A position below the start of the log is returned as it is, so that the first Fetch reports the
-// deleted records to the policy on_data_loss.
-Task<InputPosition> resume_without_offset(client::ClusterClient& cluster,
-                                          const PartitionOwnerOptions& options, TakenOver& taken) {
-  const std::optional<PositionCopy> copy = usable_copy(options, taken);
-  const bool has_snapshots = taken.recovery.records_read > 0;
-  UnsafeCondition condition;
-  condition.cause = EventCause::missing_offset;
-  condition.folded = folded_position(taken);
-  condition.text = "group " + options.group_id + " has no committed offset for " +
-                   to_string(options.input) + " (expired or deleted), but " +
-                   to_string(options.snapshots);
-  if (copy) {
-    condition.folded = InputPosition(copy->offset, copy->leader_epoch);
-    condition.text += " has a copy of offset " + std::to_string(copy->offset) + ", from which " +
-                      (has_snapshots ? "the policy earliest" : "it") + " resumes";
-  } else {
-    condition.text += " has snapshots, so a replay can bring removed keys back";
+// Asks for a missing offset again, because a deposed coordinator lacks the newer commits. If the
+// partition is to start at the end of the log, it looks `end` up first, so that the records that
+// arrive meanwhile are not skipped.
+Task<client::FetchedOffset> confirm_missing_offset(client::ClusterClient& cluster,
+                                                   const PartitionOwnerOptions& options,
+                                                   const TakenOver& taken,
+                                                   std::optional<InputPosition>& end) {
+  const bool is_new = taken.verdict.start == TakeoverStart::as_new;
+  if (is_new || (taken.verdict.cause == EventCause::missing_offset &&
+                 options.safety.on_missing_offset == OffsetReset::latest)) {
+    const Result<InputPosition> found = co_await input_boundary(cluster, options, true);
+    if (!found) co_return found.error();
+    end = *found;
   }
-  if (has_snapshots && (options.safety.on_missing_offset != OffsetReset::earliest ||
-                        !options.verifies_state || !taken.recovery.newest_source))
-    co_return co_await reset_position(cluster, options, std::move(condition));
-  if (copy) taken.offset_metadata = copy->metadata;
-  ProcessorEvent event{condition.cause, condition.text,
-                       has_snapshots ? EventAction::resumed : EventAction::reported,
-                       options.input.partition, condition.folded.offset};
-  event.topic = options.input.topic;
-  warn_of_risk(options, event);
-  co_return condition.folded;
+  Result<client::FetchedOffset> again = co_await fetch_stable_offset(cluster, options, true);
+  if (!again) co_return again;
+  if (again->offset >= 0) end.reset();
+  if (is_new) co_return again;
+  if (again->offset >= 0)
+    co_return Error{ErrorKind::stalled, "another owner committed during the takeover"};
+  // Kafka removes a group's offsets with their topic. The next takeover names that cause.
+  std::vector<TopicPartition> input(1, options.input);
+  const bool is_deleted = co_await is_any_deleted(cluster, std::move(input));
+  if (is_deleted || is_recreated(taken.topic_ids.input, cluster.topic_id(options.input.topic)))
+    co_return Error{ErrorKind::stalled,
+                    "topic " + options.input.topic + " was deleted during the takeover"};
+  co_return again;
 }
 
 Task<InputPosition> resume_position(client::ClusterClient& cluster,
                                     const PartitionOwnerOptions& options,
-                                    const client::FetchedOffset& committed, TakenOver& taken) {
-  UnsafeCondition condition;
-  condition.folded = folded_position(taken);
-  if (taken.starts_over) {
-    warn_of_risk(options,
-                 {EventCause::recreated_input,
-                  "topic " + options.input.topic +
-                      " has replaced an earlier input, of which nothing was folded into " +
-                      to_string(options.snapshots) + "; the partition starts as a new one"});
-    co_return co_await input_boundary(cluster, options, options.starts_at_end);
+                                    const TakeoverVerdict& verdict,
+                                    std::optional<InputPosition> end) {
+  // A newer owner causes a mismatch too, and only the caller can rule that out.
+  if (verdict.check == TakeoverVerdict::Check::mismatch) co_return verdict.position;
+  if (verdict.start == TakeoverStart::never)
+    co_return options.recovery.fail(ErrorKind::refused,
+                                    {verdict.cause, verdict.reason, EventAction::failed});
+  if (verdict.start == TakeoverStart::by_policy) {
+    UnsafeCondition condition = condition_of(verdict);
+    condition.end = end;
+    co_return co_await reset_position(cluster, options, std::move(condition));
   }
-  // The leader epochs of a copy are unrelated to those of the original.
-  if (taken.is_input_recreated && taken.may_adopt) co_return InputPosition(committed.offset);
-  if (taken.is_input_recreated) {
-    condition.cause = EventCause::recreated_input;
-    condition.text = "topic " + options.input.topic + " was recreated after the snapshots in " +
-                     to_string(options.snapshots) + " were written";
-    if (committed.offset < 0)
-      condition.text +=
-          ", and group " + options.group_id + " has no offset for it, which state.adopt needs";
-  } else if (!taken.may_adopt && is_recreated(parse_offset_metadata(committed.metadata).snapshots,
-                                              taken.topic_ids.snapshots)) {
-    condition.cause = EventCause::recreated_snapshots;
-    condition.text = "topic " + options.snapshots.topic +
-                     " is not the snapshot topic for which group " + options.group_id +
-                     " committed its offset: it was recreated or replaced";
-    if (taken.recovery.records_read > 0) condition.text += ", and its snapshots may lack keys";
-  } else if (committed.offset >= 0) {
-    // The offset can lag: an operator may have rewound it, or the coordinator may be stale.
-    const InputPosition position(committed.offset, committed.leader_epoch);
-    if (!is_later(condition.folded, position)) co_return position;
-    warn_of_risk(options, {EventCause::offset_behind, "the offset of group " + options.group_id +
-                                                          " on " + to_string(options.input) +
-                                                          " is " + std::to_string(position.offset) +
-                                                          ", behind its snapshots; resuming at " +
-                                                          std::to_string(condition.folded.offset)});
-    co_return condition.folded;
-  } else if (taken.recovery.records_read == 0 && !usable_copy(options, taken)) {
-    co_return co_await input_boundary(cluster, options, options.starts_at_end);
-  } else {
-    // Another owner may have made the first commit while the snapshots were being read, or
-    // the coordinator may have been cut off and replaced before that commit.
-    Result<client::FetchedOffset> again = co_await fetch_stable_offset(cluster, options, true);
-    if (!again) co_return again.error();
-    if (again->offset >= 0)
-      co_return Error{ErrorKind::stalled, "another owner committed during the takeover"};
-    // Kafka removes a group's offsets with their topic. The next takeover names that cause.
-    std::vector<TopicPartition> input(1, options.input);
-    const bool is_deleted = co_await is_any_deleted(cluster, std::move(input));
-    if (is_deleted || is_recreated(taken.topic_ids.input, cluster.topic_id(options.input.topic)))
-      co_return Error{ErrorKind::stalled,
-                      "topic " + options.input.topic + " was deleted during the takeover"};
-    co_return co_await resume_without_offset(cluster, options, taken);
+  InputPosition position = end.value_or(verdict.position);
+  if (verdict.start != TakeoverStart::at_position && !end) {
+    const Result<InputPosition> start = co_await input_boundary(cluster, options, false);
+    if (!start) co_return start;
+    if (verdict.start == TakeoverStart::as_new || *start < position) position = *start;
   }
-  co_return co_await reset_position(cluster, options, std::move(condition));
+  const bool is_first = verdict.start == TakeoverStart::as_new && !verdict.starts_over;
+  // A first start at offset 0 can have missed nothing.
+  if (verdict.warning && (!is_first || position.offset > 0)) {
+    ProcessorEvent event = *verdict.warning;
+    if (is_first)
+      event.detail += ", without the records below offset " + std::to_string(position.offset);
+    event.topic = options.input.topic;
+    event.partition = options.input.partition;
+    event.offset = position.offset;
+    warn_of_risk(options, event);
+  }
+  co_return position;
 }
 
 Error refuse_format(const PartitionOwnerOptions& options, std::int64_t format) {
@@ -220,9 +207,11 @@ Task<Recovery> recover_from_compacted_topic(client::ClusterClient& cluster,
 }  // namespace
 
 InputPosition folded_position(const TakenOver& taken) {
-  const std::optional<SnapshotSource>& source = taken.recovery.newest_source;
-  if (!source || is_recreated(source->topic_id, taken.topic_ids.input)) return 0;
-  return {source->offset + 1, source->leader_epoch};
+  return folded_position(taken.recovery.newest_source, taken.topic_ids.input);
+}
+
+UnsafeCondition condition_of(const TakeoverVerdict& verdict) {
+  return {verdict.reason, verdict.cause, verdict.position};
 }
 
 Task<InputPosition> committed_offset(client::ClusterClient& cluster,
@@ -250,8 +239,9 @@ Task<InputPosition> reset_position(client::ClusterClient& cluster,
   ProcessorEvent event{condition.cause, condition.text, EventAction::refused,
                        options.input.partition};
   if (reset == OffsetReset::refuse) co_return options.recovery.fail(ErrorKind::refused, event);
-  Result<InputPosition> position = InputPosition(boundary ? boundary->offset : 0);
-  if (!boundary) position = co_await input_boundary(cluster, options, reset == OffsetReset::latest);
+  Result<InputPosition> position = condition.end.value_or(boundary ? boundary->offset : 0);
+  if (!boundary && !condition.end)
+    position = co_await input_boundary(cluster, options, reset == OffsetReset::latest);
   if (!position) co_return position;
   if (condition.folded >= *position) position = condition.folded;
   if (condition.may_be_beyond_end) {
@@ -274,37 +264,37 @@ Task<TakenOver> read_partition_state(client::ClusterClient& cluster,
     co_return refuse_format(options, format);
   TakenOver taken;
   taken.topic_ids.input = cluster.topic_id(options.input.topic);
-  const std::optional<CommittedState> stored = parse_committed_state(committed->metadata);
-  taken.may_adopt = options.verifies_state && options.adoption != 0 && committed->offset >= 0 &&
-                    (!stored || stored->adoption != options.adoption);
-  const bool has_checksum = options.verifies_state && stored;
+  const bool has_checksum = options.verifies_state && parse_committed_state(committed->metadata);
   Result<Recovery> recovery = co_await recover_from_compacted_topic(cluster, options, has_checksum);
   if (!recovery) co_return recovery.error();
   if (recovery->format > newest_format) co_return refuse_format(options, recovery->format);
   taken.recovery = std::move(*recovery);
   taken.topic_ids.snapshots = cluster.topic_id(options.snapshots.topic);
-  const TopicIds committed_ids = parse_offset_metadata(committed->metadata);
-  Uuid last_input = committed_ids.input;
-  if (last_input.is_zero() && taken.recovery.newest_source)
-    last_input = taken.recovery.newest_source->topic_id;
-  if (last_input.is_zero()) last_input = options.last_input_id;
-  taken.is_input_recreated = is_recreated(last_input, taken.topic_ids.input);
-  taken.starts_over = taken.is_input_recreated && committed->offset < 0 &&
-                      options.last_input_id.is_zero() && has_never_folded(taken.recovery);
-  if (committed->offset >= 0) taken.offset_metadata = committed->metadata;
-  Result<InputPosition> position = co_await resume_position(cluster, options, *committed, taken);
+  std::optional<RestoredState> state;
+  if (options.verifies_state && options.describe_state) state = options.describe_state();
+  judge_offset(options, *committed, state, taken);
+  const TakeoverVerdict& verdict = taken.verdict;
+  // Anything but a current offset needs all snapshots as evidence.
+  if (state && state->is_kept &&
+      (verdict.check != TakeoverVerdict::Check::verified || verdict.uses_copy)) {
+    taken.verdict.check = TakeoverVerdict::Check::unverified;
+    co_return taken;
+  }
+  std::optional<InputPosition> end;
+  if (committed->offset < 0 &&
+      (verdict.start == TakeoverStart::as_new ? options.starts_at_end
+                                              : !taken.is_input_recreated)) {
+    committed = co_await confirm_missing_offset(cluster, options, taken, end);
+    if (!committed) co_return committed.error();
+    if (const std::int64_t format = parse_format(committed->metadata); format > newest_format)
+      co_return refuse_format(options, format);
+    judge_offset(options, *committed, state, taken);
+  }
+  const Result<InputPosition> position = co_await resume_position(cluster, options, verdict, end);
   if (!position) co_return position.error();
   taken.position = *position;
-  taken.committed_offset = committed->offset;
-  const bool uses_copy = committed->offset < 0 && !taken.offset_metadata.empty();
-  taken.is_offset_behind =
-      !uses_copy &&
-      is_later(folded_position(taken), InputPosition(committed->offset, committed->leader_epoch));
-  const bool is_first_start =
-      committed->offset < 0 && taken.recovery.records_read == 0 && !uses_copy;
-  taken.needs_commit =
-      is_first_start ? options.starts_at_end
-                     : position->offset != committed->offset || committed_ids != taken.topic_ids;
+  taken.needs_commit |=
+      verdict.start != TakeoverStart::as_new && position->offset != committed->offset;
   co_return taken;
 }
 

@@ -28,7 +28,11 @@ struct UnsafeCondition {
   InputPosition folded = 0;                // input below it is known to be in the snapshots
   bool may_be_beyond_end = false;          // `folded` may; the input then resumes at its end
   std::optional<Refusal> refusal = std::nullopt;
+  std::optional<InputPosition> end = std::nullopt;  // for `latest`, if it was looked up earlier
 };
+
+// The condition of a verdict that starts by the policy.
+UnsafeCondition condition_of(const TakeoverVerdict& verdict);
 
 // Applies the safety policy: warns and returns where the input resumes. If only an earlier leader
 // has refused a position, it returns that position instead. Errors: refused by the policy; those of

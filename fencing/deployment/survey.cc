@@ -38,7 +38,7 @@ bool may_show_work(const protocol::Record& snapshot) {
     if (it.key == position_header_name && it.value)
       if (const std::optional<PositionCopy> copy = PositionCopy::parse(it.value->text()))
         return GroupProgress{{{copy->offset, parse_committed_state(copy->metadata)}}}.has_read();
-  return true;
+  return !is_position_record(snapshot);
 }
 
 // Whether the stage's snapshots show any work, or the state of any key of the application.
@@ -47,10 +47,9 @@ Task<bool> has_snapshots(ClusterClient& cluster, const FoundStage& stage, bool n
   RecoveryOptions reading;
   if (!needs_state) reading.bound = RecoveryBound::last_stable_offset;
   reading.stall_timeout = cluster.options().connection.request_timeout;
+  reading.shows_reserved_keys = !needs_state;
   reading.on_record_view = [&](const protocol::Record& it) {
-    is_found |= needs_state ? it.value && PackedRecord::view(it.key) != watermark_key &&
-                                  !is_position_record(it)
-                            : may_show_work(it);
+    is_found |= needs_state ? it.value.has_value() : may_show_work(it);
   };
   reading.should_stop = [&is_found] { return is_found; };
   for (TopicPartition it{stage.snapshots, 0}; !is_found && it.partition < stage.snapshot_partitions;

@@ -85,9 +85,18 @@ CommittedState FlushBuilder::add_state(Checkpoint& checkpoint, ByteArena& arena,
       .has_position_record = state_.has_position_record,
       .is_unused = state_.is_unused && !steps_.has_call(),
   };
-  if (is_copy_due(checkpoint.position, committed, need))
-    committed.has_position_record |=
-        add_copy(checkpoint.packed_snapshots, arena, copy_of(checkpoint.position, committed));
+  if (need != CopyNeed::none) {
+    std::vector<PackedRecord>& records = checkpoint.packed_snapshots;
+    const bool needs_copy = has_history(checkpoint.position, committed);
+    committed.has_position_record = needs_copy && committed.digest.keys == 0;
+    if (needs_copy && is_copy_due(checkpoint.position, committed, need))
+      add_copy(records, arena, copy_of(checkpoint.position, committed));
+    if (state_.has_position_record && !committed.has_position_record) {
+      const protocol::RecordHeader source = unchanged_source();
+      records.emplace(records.begin(), arena, protocol::no_timestamp, position_key, std::nullopt,
+                      std::span(&source, 1));
+    }
+  }
   checkpoint.offset_metadata = to_offset_metadata(state_.topic_ids, committed);
   return committed;
 }
@@ -102,10 +111,19 @@ std::string FlushBuilder::copy_of(InputPosition position, CommittedState committ
       .text();
 }
 
+bool FlushBuilder::has_history(InputPosition position, const CommittedState& committed) const {
+  if (committed.digest.keys > 0 || committed.flush_number > state_.flush_number ||
+      steps_.has_call())
+    return true;
+  const std::optional<PositionCopy> stored = PositionCopy::parse(state_.position_copy);
+  if (committed.flush_number > 0) return stored || position.offset > 0;
+  return stored && stored->offset > 0;
+}
+
 bool FlushBuilder::is_copy_due(InputPosition position, const CommittedState& committed,
                                CopyNeed need) const {
   constexpr std::int64_t watermark_offsets_max = 1'000;
-  if (need == CopyNeed::none) return false;
+  if (committed.has_position_record != state_.has_position_record) return true;
   if (committed.flush_number > state_.flush_number || steps_.has_call()) return true;
   const std::optional<PositionCopy> stored = PositionCopy::parse(state_.position_copy);
   if (!stored) return true;
@@ -118,7 +136,7 @@ bool FlushBuilder::is_copy_due(InputPosition position, const CommittedState& com
 }
 
 // Compaction keeps the last record with a value until a later flush replaces it.
-bool FlushBuilder::add_copy(std::vector<PackedRecord>& records, ByteArena& arena,
+void FlushBuilder::add_copy(std::vector<PackedRecord>& records, ByteArena& arena,
                             const std::string& copy) const {
   const protocol::RecordHeader header{std::string(position_header_name),
                                       SharedBytes::copy_of(copy)};
@@ -128,23 +146,47 @@ bool FlushBuilder::add_copy(std::vector<PackedRecord>& records, ByteArena& arena
     if (!record.value && it != records.rbegin()) continue;
     record.headers.push_back(header);
     *it = PackedRecord(arena, record);
-    if (record.value) return false;
+    if (record.value) return;
   }
   if (records.empty()) {
-    // The source stays where it was, because it limits how far an operator can rewind the offset.
-    const InputPosition& folded = state_.newest_source;
-    record.headers.push_back(
-        source_header(folded.offset - 1, folded.leader_epoch, to_string(state_.topic_ids.input)));
+    // The carrier may replace the record that has these headers now.
+    record.headers.push_back(unchanged_source());
     if (state_.flush_number > 0)
       record.headers.push_back({std::string(flush_header_name),
                                 SharedBytes::copy_of(std::to_string(state_.flush_number))});
+    if (options_.time.is_event_time)
+      record.headers.push_back(
+          {std::string(time_header_name), SharedBytes::copy_of(state_.source_time.text())});
     record.headers.push_back(header);
   } else {
     records.back().unpack(record);
-    if (records.back().key() == takeover_probe_key) records.pop_back();
   }
-  records.emplace_back(arena, protocol::no_timestamp, position_key, "", record.headers);
-  return true;
+  add_carrier(records, arena, std::move(record.headers));
+}
+
+// Other programs decode the values of this topic, so a live key is written again if there is one.
+// `headers` begins with the source.
+void FlushBuilder::add_carrier(std::vector<PackedRecord>& records, ByteArena& arena,
+                               std::vector<protocol::RecordHeader> headers) const {
+  const StateTable& table = state_.table;
+  StateTable::Slot carrier = table.find(watermark_key);
+  if (table.digest().keys == 0) carrier = {.key = position_key, .state = ""};
+  if (!carrier.state) carrier = table.find_small();
+  if (carrier.timer_ms != StateTable::no_timer)
+    headers.push_back(
+        {std::string(timer_header_name), SharedBytes::copy_of(std::to_string(carrier.timer_ms))});
+  // A headerless value may be ahead of that source.
+  if (table.is_headerless(carrier.key))
+    headers.erase(headers.begin());
+  else if (!records.empty() && records.back().key() == takeover_probe_key)
+    records.pop_back();
+  records.emplace_back(arena, protocol::no_timestamp, carrier.key, carrier.state, headers);
+}
+
+// The source stays where it was, because it limits how far an operator can rewind the offset.
+protocol::RecordHeader FlushBuilder::unchanged_source() const {
+  const InputPosition& folded = state_.newest_source;
+  return source_header(folded.offset - 1, folded.leader_epoch, to_string(state_.topic_ids.input));
 }
 
 }  // namespace fencepost::fencing

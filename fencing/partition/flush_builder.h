@@ -44,9 +44,13 @@ class FlushBuilder {
  private:
   [[nodiscard]] bool is_copy_due(InputPosition position, const CommittedState& committed,
                                  CopyNeed need) const;
-  // Returns whether it has added the position record.
-  bool add_copy(std::vector<PackedRecord>& records, ByteArena& arena,
+  // Whether the partition has read anything that a copy would have to cover.
+  [[nodiscard]] bool has_history(InputPosition position, const CommittedState& committed) const;
+  void add_copy(std::vector<PackedRecord>& records, ByteArena& arena,
                 const std::string& copy) const;
+  void add_carrier(std::vector<PackedRecord>& records, ByteArena& arena,
+                   std::vector<protocol::RecordHeader> headers) const;
+  [[nodiscard]] protocol::RecordHeader unchanged_source() const;
 
   const PartitionTaskOptions& options_;
   TaskServices& services_;

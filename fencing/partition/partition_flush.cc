@@ -45,9 +45,10 @@ bool PartitionFlusher::allows_overlap(const StateStore& store) const {
 // The claims are those of DESIGN.md.
 void PartitionFlusher::check_claims(const Checkpoint& checkpoint) const {
   const StepCounts counts = steps_.counts();
-  // Claim 1: every changed key is written. One more record may carry the input position.
+  // Claim 1: every changed key is written. Further records may carry the source and the copy, and
+  // remove the position record.
   const std::int64_t further = std::ssize(checkpoint.packed_snapshots) - counts.snapshots;
-  CHECK(further == 0 || further == 1);
+  CHECK(further >= 0 && further <= 3);
   // Claim 2: only a reset by the safety policy, which requests its flush, moves the offset back.
   CHECK(checkpoint.position.offset >= schedule_.last().offset || schedule_.is_requested());
   // Claim 3: the offset does not lead what has been folded.
@@ -142,7 +143,7 @@ client::Task<NextAction> PartitionFlusher::flush(StateStore& store, bool is_last
     const bool is_offset_owed =
         (has_snapshots || schedule_.is_requested()) && !store.is_transactional();
     if (state_.log_offset >= 0)
-      state_.log_offset = std::max(state_.log_offset, store.acknowledged_offset());
+      state_.log_offset = std::max(state_.log_offset, store.acknowledged_offset() + 1);
     after_commit({position, clock_.now(), committed.input_partitions, is_offset_owed, folded.offset,
                   committed.awaited_ms},
                  size, elapsed);
@@ -170,6 +171,7 @@ void PartitionFlusher::note_stored(InputPosition position, const CommittedState&
                                    bool has_snapshots) {
   CHECK(state_.flush_number == committed.flush_number);  // a takeover compares these
   if (has_snapshots) state_.position_copy = builder_.copy_of(position, committed);
+  if (committed.digest.keys == 0 && !committed.has_position_record) state_.position_copy.clear();
   state_.has_position_record = committed.has_position_record;
   state_.is_unused = committed.is_unused;
 }

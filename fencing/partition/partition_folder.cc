@@ -64,7 +64,8 @@ std::optional<StepResult> PartitionFolder::fold_one(WallTimes& wall) {
   const std::optional<StepResult> fired = steps_.fire_due_timer(record, input_.position(), wall);
   if (!fired && has_waited) return steps_.fold_waiting(input_.position());
   if (fired || record == nullptr) return fired;
-  const bool is_watched = options_.time.is_event_time && !is_watermark(*record);
+  const bool is_watched =
+      options_.time.is_event_time && !is_watermark(*record) && !is_reserved_snapshot(*record);
   const std::int64_t reached_ms = state_.time.end_of_row_ms();
   if (is_watched) clock_watch_.note_time(record->offset, steps_.time_of(*record), wall.now_ms);
   const StepResult result = steps_.fold(*record);

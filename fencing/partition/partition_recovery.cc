@@ -6,7 +6,6 @@
 #include "fencing/steps/bad_steps.h"
 #include "fencing/takeover.h"
 #include "protocol/base/terminal_text.h"
-#include "protocol/base/text.h"
 
 namespace fencepost::fencing {
 
@@ -27,6 +26,7 @@ PartitionRecovery::PartitionRecovery(PartitionTaskOptions& options, TaskServices
       job_(job),
       is_stopping_(std::move(is_stopping)) {
   options.owner.verifies_state = true;
+  options.owner.describe_state = [this] { return finish_restore(); };
   if (options.deployment)
     for (const auto& [group, count] : options.deployment->first_partitions)
       if (group == options.owner.group_id && options.owner.input.partition >= count)
@@ -41,9 +41,14 @@ PartitionRecovery::PartitionRecovery(PartitionTaskOptions& options, TaskServices
   };
   recovery.on_event = [this](const ProcessorEvent& it) { reporter_.note_recovery_event(it); };
   recovery.on_progress = [this](const RecoveryProgress& it) { note_progress(it); };
+  recovery.shows_reserved_keys = true;
   recovery.on_record = nullptr;
   recovery.on_record_view = [this](const protocol::Record& snapshot) {
     state_.table.queue_restore(snapshot);
+    // A recovery that continues after an interruption does not read the copy again.
+    for (const protocol::RecordHeader& header : snapshot.headers)
+      if (header.key == position_header_name && header.value)
+        state_.position_copy = header.value->text();
     if (is_position_record(snapshot))
       state_.has_position_record = snapshot.value.has_value();
     else
@@ -65,6 +70,7 @@ const PartitionOwnerOptions& PartitionRecovery::prepare() {
     state_.log_offset = -1;
     state_.flush_number = 0;
     state_.newest_source = 0;
+    state_.source_time = {};
     state_.position_copy.clear();
     state_.has_position_record = false;
   }
@@ -105,36 +111,49 @@ std::optional<Error> PartitionRecovery::timeout_error() const {
 void PartitionRecovery::keep_what_was_read() {
   if (!read_) return;
   state_.log_offset = read_->position;
-  state_.position_copy.clear();
-  if (const std::optional<SnapshotSource>& source = read_->newest_source) {
-    const bool is_stale =
-        is_recreated(source->topic_id, services_.cluster.topic_id(options_.owner.input.topic));
-    state_.newest_source = is_stale ? 0 : InputPosition(source->offset + 1, source->leader_epoch);
-  }
+  if (!read_->newest_source) return;
+  state_.newest_source =
+      folded_position(read_->newest_source, services_.cluster.topic_id(options_.owner.input.topic));
+  state_.source_time = state_.table.restored_time();
+}
+
+RestoredState PartitionRecovery::finish_restore() {
+  StateTable& table = state_.table;
+  table.finish_restore();
+  state_.flush_number = std::max(state_.flush_number, table.restored_flush_number());
+  return {
+      .digest = table.digest(),
+      .flush_number = state_.flush_number,
+      .reserved_keys = options_.time.has_upstream() ? 1 : 0,
+      .has_headerless = table.has_headerless(),
+      .ends_in_format_1 = options_.source_in_value && table.ends_headerless(),
+      .is_kept = is_incremental_,
+  };
 }
 
 client::Task<std::optional<TakenOver>> PartitionRecovery::attempt(StateStore& store) {
   Result<TakenOver> taken = co_await store.take_over();
-  state_.table.finish_restore();
+  finish_restore();
   services_.counters.restored += std::exchange(restored_, 0);
   if (!taken && is_stopping_() && store.is_transactional()) keep_what_was_read();
   if (!taken && (!is_incremental_ || is_retriable(taken.error()))) co_return taken.error();
-  Verdict verdict;
-  if (taken) {
-    // A store that does not use the callbacks returns its snapshots here.
-    for (const auto& [key, value] : taken->recovery.snapshots)
-      state_.table.restore({.key = SharedBytes::copy_of(key), .value = value});
-    state_.flush_number = std::max(state_.flush_number, state_.table.restored_flush_number());
-    verdict = verify(*taken, store.is_transactional());
-  }
-  if (is_incremental_ && verdict.check != Check::verified) {
+  if (is_incremental_ && (!taken || taken->verdict.check != Check::verified)) {
     state_.log_offset = furthest_offset_ = -1;
     co_return std::optional<TakenOver>();
   }
-  if (Result<void> checked = check_deployment(*taken, verdict); !checked) co_return checked.error();
-  if (Result<void> checked = check_partitions(*taken); !checked) co_return checked.error();
+  // A store that does not use the callbacks returns its snapshots here.
+  for (const auto& [key, value] : taken->recovery.snapshots)
+    state_.table.restore({.key = SharedBytes::copy_of(key), .value = value});
+  TakeoverVerdict& verdict = taken->verdict;
+  if (!store.is_transactional() && (verdict.check != Check::fresh || state_.table.size() > 0))
+    verdict = {.check = Check::unverified,
+               .cause = EventCause::no_checksum,
+               .reason = "this store keeps no checksum"};
+  Result<void> checked = check_deployment(*taken);
+  if (checked) checked = co_await check_partitions(*taken);
+  if (!checked) co_return checked.error();
   if (verdict.check == Check::mismatch) {
-    const Result<InputPosition> position = co_await accept_loss(store, *taken, verdict.reason);
+    const Result<InputPosition> position = co_await accept_loss(store, *taken);
     if (!position) co_return position.error();
     taken->position = *position;
   }
@@ -145,77 +164,28 @@ client::Task<std::optional<TakenOver>> PartitionRecovery::attempt(StateStore& st
     store.rewind(taken->position);
   }
   Result<void> adopted;
-  const std::function<void()> read_values = [&] { adopted = adopt_headerless(*taken, verdict); };
+  const std::function<void()> read_values = [&] { adopted = adopt_headerless(*taken); };
   if (state_.table.has_headerless()) co_await job_.call("source_in_value", read_values);
   if (!adopted) co_return adopted.error();
-  adopt(*taken, verdict);
-  if (set_labels(*taken) || (verdict.check != Check::fresh && verdict.check != Check::verified))
+  adopt(*taken);
+  report(*taken);
+  const bool has_needless_record =
+      state_.has_position_record && (state_.table.size() > 0 || taken->position.offset == 0);
+  if (set_labels(*taken) || has_needless_record ||
+      (verdict.check != Check::fresh && verdict.check != Check::verified))
     taken->needs_commit = taken->needs_commit || store.is_transactional();
   if (store.is_transactional()) state_.log_offset = taken->recovery.position;
   co_return std::optional(std::move(*taken));
 }
 
-PartitionRecovery::Verdict PartitionRecovery::verify(const TakenOver& taken,
-                                                     bool is_transactional) const {
-  const StateDigest& found = state_.table.digest();
-  const bool has_offset = taken.committed_offset >= 0 || !taken.offset_metadata.empty();
-  if (!has_offset && taken.recovery.records_read == 0 && found.keys == 0) return {Check::fresh};
-  if (taken.starts_over && state_.application_keys() == 0) return {Check::fresh};
-  if (!is_transactional)
-    return {Check::unverified, "this store keeps no checksum", EventCause::no_checksum};
-  if (!has_offset)
-    return {Check::unverified, "the group has no offset", EventCause::missing_offset};
-  if (std::optional<Verdict> adopted = verify_adoption(taken)) return std::move(*adopted);
-  const std::optional<CommittedState> committed = parse_committed_state(taken.offset_metadata);
-  if (!committed)
-    return {Check::unverified, "the offset was committed without a checksum",
-            EventCause::no_checksum};
-  // The policy has been applied to that already.
-  if (taken.is_input_recreated ||
-      is_recreated(parse_offset_metadata(taken.offset_metadata).snapshots,
-                   taken.topic_ids.snapshots))
-    return {
-        Check::unverified, "a topic was recreated",
-        taken.is_input_recreated ? EventCause::recreated_input : EventCause::recreated_snapshots};
-  if (taken.is_offset_behind || state_.flush_number > committed->flush_number)
-    return {Check::unverified, "the offset is behind the snapshots", EventCause::offset_behind};
-  if (state_.has_digest(committed->digest)) return {Check::verified};
-  return {Check::mismatch, "the snapshots in " + to_string(options_.owner.snapshots) +
-                               " do not match the checksum committed with offset " +
-                               std::to_string(taken.position.offset) + ": expected " +
-                               to_string(committed->digest) + ", found " + to_string(found) +
-                               "; snapshots were lost, or written by another program"};
-}
-
-// Nothing if there is nothing to adopt.
-std::optional<PartitionRecovery::Verdict> PartitionRecovery::verify_adoption(
-    const TakenOver& taken) const {
-  if (!taken.may_adopt) return std::nullopt;
-  const std::optional<CommittedState> committed = parse_committed_state(taken.offset_metadata);
-  const StateDigest& found = state_.table.digest();
-  std::vector<std::string> changes;
-  if (taken.is_input_recreated) changes.emplace_back("the input is another topic");
-  if (is_recreated(parse_offset_metadata(taken.offset_metadata).snapshots,
-                   taken.topic_ids.snapshots))
-    changes.emplace_back("the snapshots are in another topic");
-  if (committed && !state_.has_digest(committed->digest))
-    changes.push_back("the offset was committed for " + to_string(committed->digest) +
-                      ", and the snapshots have " + to_string(found));
-  if (!committed && state_.table.has_headerless())
-    changes.emplace_back("another program has written snapshots");
-  if (changes.empty()) return std::nullopt;
-  return Verdict{Check::adopted, join(changes, "; "), EventCause::adopted_state};
-}
-
-Result<void> PartitionRecovery::check_deployment(const TakenOver& taken,
-                                                 const Verdict& verdict) const {
+Result<void> PartitionRecovery::check_deployment(const TakenOver& taken) const {
   const RecoveryOptions& recovery = options_.owner.recovery;
   const std::optional<CommittedState> committed = parse_committed_state(taken.offset_metadata);
   if (committed && options_.deployment && !taken.is_input_recreated &&
       options_.deployment->stamp.number < committed->deployment.oldest)
     return recovery.fail(ErrorKind::refused, replaced_deployment_event());
   // Only offsets tell which of the records above the group's offset have been folded.
-  if (verdict.check == Check::adopted && taken.is_input_recreated &&
+  if (taken.verdict.check == Check::adopted && taken.is_input_recreated &&
       !WaitingRange::parse(state_.table.find(watermark_key).state.value_or("")).is_empty())
     return recovery.fail(ErrorKind::refused,
                          {EventCause::recreated_input,
@@ -225,14 +195,39 @@ Result<void> PartitionRecovery::check_deployment(const TakenOver& taken,
   return {};
 }
 
-// The TopicWatch finds the earlier count in the group's offsets, and a topology in its record.
-Result<void> PartitionRecovery::check_partitions(const TakenOver& taken) const {
-  const std::optional<CommittedState> copy = parse_committed_state(taken.offset_metadata);
-  const std::int32_t count = services_.topics.input_partitions();
-  if (taken.committed_offset >= 0 || options_.deployment || !copy ||
-      copy->input_partitions >= count)
-    return {};
+// Nothing if partition 0 has no copy or cannot be read now. Its own takeover then has to refuse.
+asio::awaitable<std::optional<CommittedState>> PartitionRecovery::read_first_copy(
+    const TakenOver& taken) {
+  RecoveryOptions reading;
+  reading.bound = RecoveryBound::last_stable_offset;
+  reading.stall_timeout = diagnosis_time;
+  reading.fetch_bytes_max =
+      std::min(options_.fetcher.partition_bytes_max, options_.fetcher.response_bytes_max);
+  reading.should_stop = is_stopping_;
+  reading.on_record_view = [](const protocol::Record&) {};
+  const TopicPartition first{options_.owner.snapshots.topic, 0};
+  const Result<Recovery> read = co_await recover_snapshots(services_.cluster, first, reading);
+  const std::optional<PositionCopy> copy =
+      PositionCopy::parse(read && read->records_read > 0 ? read->position_copy : "");
+  if (!copy || is_recreated(parse_offset_metadata(copy->metadata).input, taken.topic_ids.input))
+    co_return std::nullopt;
+  co_return parse_committed_state(copy->metadata);
+}
+
+// The TopicWatch finds the earlier count in the group's offsets, unless they were reset or deleted.
+// A topology finds it in its record.
+client::Task<void> PartitionRecovery::check_partitions(const TakenOver& taken) {
   const PartitionOwnerOptions& owner = options_.owner;
+  const TakeoverVerdict& verdict = taken.verdict;
+  if (options_.deployment || verdict.start == TakeoverVerdict::Start::again)
+    co_return Result<void>();
+  std::optional<CommittedState> copy = verdict.uses_copy ? verdict.witness : std::nullopt;
+  // An added partition has no copy, and must not fold the keys that have moved to it.
+  if (!verdict.witness && owner.input.partition > 0 &&
+      owner.safety.on_added_partitions == AddedPartitions::refuse)
+    copy = co_await read_first_copy(taken);
+  const std::int32_t count = services_.topics.input_partitions();
+  if (!copy || copy->input_partitions >= count) co_return Result<void>();
   ProcessorEvent event{EventCause::added_partitions,
                        "topic " + owner.input.topic + " had " +
                            std::to_string(copy->input_partitions) + " of its " +
@@ -240,17 +235,18 @@ Result<void> PartitionRecovery::check_partitions(const TakenOver& taken) const {
                            " partitions at the last commit, so keys move away from their state"};
   if (owner.safety.on_added_partitions == AddedPartitions::warn) {
     reporter_.warn(event);
-    return {};
+    co_return Result<void>();
   }
   event.action = EventAction::refused;
-  return owner.recovery.fail(ErrorKind::refused, event);
+  co_return owner.recovery.fail(ErrorKind::refused, event);
 }
 
 // A partition with nothing to adopt uses the label up too, or it would excuse a later loss.
 bool PartitionRecovery::set_labels(const TakenOver& taken) {
   const CommittedState stored =
       parse_committed_state(taken.offset_metadata).value_or(CommittedState());
-  state_.adoption = options_.owner.adoption != 0 ? options_.owner.adoption : stored.adoption;
+  state_.adoption = taken.verdict.witness.value_or(stored).adoption;
+  if (options_.owner.adoption != 0) state_.adoption = options_.owner.adoption;
   state_.deployment = options_.deployment ? options_.deployment->stamp : DeploymentStamp();
   // One copy in each stage is enough for an earlier release, or if the record is lost.
   if (state_.deployment.is_recorded && options_.owner.input.partition > 0)
@@ -260,24 +256,20 @@ bool PartitionRecovery::set_labels(const TakenOver& taken) {
 
 // An owner that came after us may have committed between our reads of the offset and the snapshots.
 client::Task<InputPosition> PartitionRecovery::accept_loss(StateStore& store,
-                                                           const TakenOver& taken,
-                                                           std::string reason) {
+                                                           const TakenOver& taken) {
   const Result<void> confirmed = co_await store.confirm_ownership();
   if (!confirmed) co_return confirmed.error();
   ++services_.counters.state_mismatches;
-  UnsafeCondition condition;
-  condition.cause = EventCause::checksum_mismatch;
-  condition.text = std::move(reason);
-  condition.folded = folded_position(taken);
+  UnsafeCondition condition = condition_of(taken.verdict);
   Result<InputPosition> position =
       co_await reset_position(services_.cluster, options_.owner, std::move(condition));
   if (position) store.rewind(*position);
   co_return position;
 }
 
-Result<void> PartitionRecovery::adopt_headerless(const TakenOver& taken, const Verdict& verdict) {
+Result<void> PartitionRecovery::adopt_headerless(const TakenOver& taken) {
   std::optional<InputPosition> fallback;
-  if (verdict.check == Check::adopted)
+  if (taken.verdict.check == Check::adopted)
     fallback.emplace(taken.position.offset - 1, taken.position.leader_epoch);
   try {
     const std::optional<std::string> key =
@@ -297,27 +289,35 @@ Result<void> PartitionRecovery::adopt_headerless(const TakenOver& taken, const V
   }
 }
 
-void PartitionRecovery::adopt(const TakenOver& taken, const Verdict& verdict) {
+void PartitionRecovery::adopt(const TakenOver& taken) {
+  const TakeoverVerdict& verdict = taken.verdict;
   const std::optional<CommittedState> committed = parse_committed_state(taken.offset_metadata);
   if (committed) state_.flush_number = std::max(state_.flush_number, committed->flush_number);
-  // Unless the offset belongs to these snapshots, the input resumes where they end.
-  const bool has_own_time =
-      committed && (verdict.check == Check::verified ||
-                    (verdict.check == Check::adopted && !taken.is_offset_behind));
-  state_.time = has_own_time ? committed->time : state_.table.restored_time();
-  if (taken.starts_over) state_.time = {};
+  if (taken.recovery.newest_source) {
+    state_.newest_source = folded_position(taken);
+    state_.source_time = taken.starts_over ? PartitionTime() : state_.table.restored_time();
+  }
+  state_.time = verdict.witness && !verdict.is_rewound ? verdict.witness->time : state_.source_time;
+  if (verdict.moves_source) {
+    state_.newest_source = taken.position;
+    state_.source_time = state_.time;
+  }
   const std::string_view upstream = state_.table.find(watermark_key).state.value_or("");
   state_.time.upstream = UpstreamTimes(options_.time.upstream_groups, upstream);
   state_.time.waiting = WaitingRange::parse(upstream);
   state_.flushed_time = state_.time;
-  if (taken.recovery.newest_source) state_.newest_source = folded_position(taken);
   if (taken.recovery.newest_source || !taken.recovery.position_copy.empty())
     state_.position_copy = taken.recovery.position_copy;
-  state_.is_unused = options_.deployment &&
-                     (verdict.check == Check::fresh ||
-                      (verdict.check == Check::verified && committed && committed->is_unused));
+  state_.is_unused =
+      options_.deployment &&
+      (verdict.check == Check::fresh ||
+       (verdict.check == Check::verified && verdict.witness && verdict.witness->is_unused));
   state_.topic_ids = taken.topic_ids;
   if (!taken.is_input_recreated) options_.owner.last_input_id = taken.topic_ids.input;
+}
+
+void PartitionRecovery::report(const TakenOver& taken) {
+  const TakeoverVerdict& verdict = taken.verdict;
   ProcessorCounters& counters = services_.counters;
   ++counters.takeovers;
   if (verdict.check == Check::verified) ++counters.verified_takeovers;
@@ -337,7 +337,7 @@ void PartitionRecovery::adopt(const TakenOver& taken, const Verdict& verdict) {
   if (verdict.check == Check::unverified) line += "; the state is unverified: " + verdict.reason;
   if (verdict.check == Check::adopted) line += ", adopted";
   reporter_.info(
-      {verdict.cause, line,
+      {verdict.check == Check::mismatch ? EventCause::none : verdict.cause, line,
        verdict.check == Check::unverified ? EventAction::unverified : EventAction::reported});
 }
 

@@ -1,6 +1,6 @@
-// Brings a partition's state up to date at a takeover, and verifies it against the checksum that
-// was committed with the offset. A state kept from an earlier takeover is extended with the newer
-// snapshots, and trusted only if the checksum then matches.
+// Brings a partition's state up to date at a takeover, and acts on the verdict of takeover_rule.h.
+// A state kept from an earlier takeover is extended with the newer snapshots, and trusted only if
+// the checksum then matches.
 #pragma once
 
 #include <functional>
@@ -33,24 +33,19 @@ class PartitionRecovery {
   [[nodiscard]] bool has_foreign_snapshot() const { return has_foreign_snapshot_; }
 
  private:
-  enum class Check { fresh, verified, unverified, mismatch, adopted };
-  struct Verdict {
-    Check check = Check::fresh;
-    std::string reason = {};
-    EventCause cause = EventCause::none;  // of `unverified`
-  };
+  using Check = TakeoverVerdict::Check;
 
   [[nodiscard]] bool is_overdue() const;
   void note_progress(const RecoveryProgress& progress);
-  [[nodiscard]] Verdict verify(const TakenOver& taken, bool is_transactional) const;
-  [[nodiscard]] std::optional<Verdict> verify_adoption(const TakenOver& taken) const;
-  client::Task<InputPosition> accept_loss(StateStore& store, const TakenOver& taken,
-                                          std::string reason);
+  RestoredState finish_restore();
+  client::Task<InputPosition> accept_loss(StateStore& store, const TakenOver& taken);
   void keep_what_was_read();
-  void adopt(const TakenOver& taken, const Verdict& verdict);
-  Result<void> adopt_headerless(const TakenOver& taken, const Verdict& verdict);
-  [[nodiscard]] Result<void> check_deployment(const TakenOver& taken, const Verdict& verdict) const;
-  [[nodiscard]] Result<void> check_partitions(const TakenOver& taken) const;
+  void adopt(const TakenOver& taken);
+  void report(const TakenOver& taken);
+  Result<void> adopt_headerless(const TakenOver& taken);
+  [[nodiscard]] Result<void> check_deployment(const TakenOver& taken) const;
+  client::Task<void> check_partitions(const TakenOver& taken);
+  asio::awaitable<std::optional<CommittedState>> read_first_copy(const TakenOver& taken);
   // Returns whether the group's offset lacks them.
   bool set_labels(const TakenOver& taken);
 

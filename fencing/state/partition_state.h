@@ -26,16 +26,12 @@ struct PartitionState {
     return table.digest().keys - (table.find(watermark_key).state ? 1 : 0);
   }
 
-  // Whether that digest was committed for this table, by any release.
-  [[nodiscard]] bool has_digest(const StateDigest& committed) const {
-    return committed == table.digest() || committed == with_position_record(table.digest());
-  }
-
   StateTable table;
   // Without its changes, the table includes every snapshot below this offset; -1: unknown.
   std::int64_t log_offset = -1;
   std::int64_t flush_number = 0;
   InputPosition newest_source = 0;  // behind the newest record that the snapshots name
+  PartitionTime source_time;        // the partition's time at that position
   TopicIds topic_ids;
   std::string position_copy;   // the newest in the snapshots; empty: unknown
   std::uint32_t adoption = 0;  // these four as in CommittedState

@@ -1,5 +1,5 @@
-// Entries have fixed addresses, and a flat hash set finds them. Nothing that is written depends on
-// the order of that set.
+// Entries have fixed addresses, and a flat hash set finds them. Only find_small() depends on the
+// order of that set.
 #include "fencing/state/state_table.h"
 
 #include <tsl/robin_set.h>
@@ -144,6 +144,7 @@ void StateTable::queue_restore(const protocol::Record& snapshot) {
   next.timer_ms = no_timer;
   next.is_tombstone = !snapshot.value || next.key == position_key;  // only its headers count
   next.has_source = false;
+  bool has_copy = false;
   for (const protocol::RecordHeader& header : snapshot.headers) {
     if (header.key == source_header_name)
       next.has_source = true;
@@ -153,7 +154,10 @@ void StateTable::queue_restore(const protocol::Record& snapshot) {
       restored_flush_number_ = std::max(restored_flush_number_, number_in(header));
     else if (header.key == time_header_name && header.value)
       restored_time_ = PartitionTime::parse(header.value->text());
+    else if (header.key == position_header_name)
+      has_copy = true;
   }
+  ends_headerless_ = !next.has_source && !has_copy && (ends_headerless_ || !next.is_tombstone);
   if (queued_ == restore_group_size || next.key.size() + next.value.size() > queued_bytes_max)
     apply_queued();
 }
@@ -210,6 +214,7 @@ void StateTable::clear() {
   sealed_ = {};
   timers_.clear();
   headerless_.clear();
+  ends_headerless_ = false;
   entries_ = std::make_unique<Entries>();
   digest_ = {};
   live_bytes_ = 0;
@@ -242,6 +247,19 @@ StateTable::Slot StateTable::find(std::string_view key) const {
   slot.state = slot.entry->value;
   slot.timer_ms = slot.entry->timer_ms;
   return slot;
+}
+
+StateTable::Slot StateTable::find_small() const {
+  const auto bytes_of = [](const Entry& entry) { return entry.key.size() + entry.value.size(); };
+  const Entry* smallest = nullptr;
+  int samples_left = 64;
+  for (const std::unique_ptr<Entry>& entry : entries_->all()) {
+    if (entry->is_removed) continue;
+    if (smallest == nullptr || bytes_of(*entry) < bytes_of(*smallest)) smallest = entry.get();
+    if (--samples_left == 0) break;
+  }
+  CHECK(smallest != nullptr);
+  return find(smallest->key);
 }
 
 void StateTable::prefetch(std::span<const PackedRecord> records) const {

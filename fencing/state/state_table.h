@@ -53,6 +53,9 @@ class StateTable {
                                               bool is_input_recreated,
                                               std::optional<InputPosition> fallback = std::nullopt);
   [[nodiscard]] bool has_headerless() const { return !headerless_.empty(); }
+  [[nodiscard]] bool is_headerless(std::string_view key) const { return headerless_.contains(key); }
+  // Whether a headerless value was restored after the last record of a Processor.
+  [[nodiscard]] bool ends_headerless() const { return ends_headerless_; }
   void clear();
   // The input continues at an earlier position. Rewrites the snapshots that would make an owner
   // skip the records from there on: headerless ones and, if the newest header is ahead, any one
@@ -60,6 +63,8 @@ class StateTable {
   void rewind(InputPosition position, bool is_header_ahead);
 
   [[nodiscard]] Slot find(std::string_view key) const;
+  // The live key with the smallest snapshot among a sample of 64. The table must have a live key.
+  [[nodiscard]] Slot find_small() const;
   // Starts loading the entries of the first 64 keys into the cache, so that their misses overlap.
   void prefetch(std::span<const PackedRecord> records) const;
   // Of the key, its state and its timer.
@@ -153,6 +158,7 @@ class StateTable {
   std::size_t live_bytes_ = 0;                                    // of keys and states
   std::set<std::pair<std::int64_t, std::string_view>> timers_;    // the keys are those of entries
   std::map<std::string, InputPosition, std::less<>> headerless_;  // with their last record
+  bool ends_headerless_ = false;
   std::int64_t restored_flush_number_ = 0;
   PartitionTime restored_time_;
   std::vector<Restored> queue_;  // reused; the first queued_ are waiting

@@ -51,7 +51,7 @@ bool StepRunner::has_due_timer(const WallTimes& wall) const {
 }
 
 std::int64_t StepRunner::time_of(const protocol::Record& record) {
-  if (is_watermark(record)) return protocol::no_timestamp;
+  if (is_watermark(record) || is_reserved_snapshot(record)) return protocol::no_timestamp;
   if (!options_.event_time) return record.timestamp;
   if (record_time_.offset == record.offset) return record_time_.time_ms;
   record_time_ = {record.offset};
@@ -136,7 +136,9 @@ StepResult StepRunner::count_gate_step(const protocol::Record& record) {
 StepResult StepRunner::fold(const protocol::Record& record) {
   if (is_watermark(record))
     return gate_.take_watermark(record, warn_) ? count_gate_step(record) : StepResult::applied;
-  if (!options_.time.has_upstream()) return call_fold(record, std::nullopt);
+  // The input may be the snapshot topic of another Processor.
+  if (!options_.time.has_upstream())
+    return is_reserved_snapshot(record) ? StepResult::applied : call_fold(record, std::nullopt);
   const std::optional<RecordOrigin> origin = RecordOrigin::of(record);
   if (gate_.adapt_order(record, origin, next_timer_ms())) {
     note_gate_change(record.offset);
@@ -434,6 +436,7 @@ void StepRunner::mark_committed() {
   const Sealed done = std::exchange(sealed_, {});
   if (done.counts.snapshots > 0 || done.output.size() > 0) {
     ++state_.flush_number;
+    state_.source_time = done.time;
     InputPosition newest = done.pending.last_source;
     if (done.counts.snapshots > 0 && newest <= done.newest_change) newest = done.newest_change;
     state_.newest_source = InputPosition(newest.offset + 1, newest.leader_epoch);

@@ -30,6 +30,7 @@ fencing_test = executable('fencing_test', files(
   'deployment_record_test.cc',
   'processor_races_test.cc',
   'processor_position_test.cc',
+  'takeover_rule_test.cc',
   'memory_watch_test.cc',
 ), override_options: unoptimised, link_with: [test_main, client_world, owner_world],
   dependencies: [fencing_example, simulated_cluster, catch2])

@@ -143,17 +143,12 @@ TEST_CASE("State in a newer format is refused under every policy",
   CHECK(world.offset() == (is_refused ? 1 : 2));
 }
 
-TEST_CASE("Committing the same offset by hand accepts a changed state", "[processor][checksum]") {
+TEST_CASE("Committing an offset by hand accepts no changed state", "[processor][checksum]") {
   ProcessorWorld world;
   world.produce_and_process({"a=1", "b=1"});
   write_tombstone(world, "b");
-  world.set_offset(2);
-  CHECK(world.process().empty());
-  CHECK(mentions(world.notes,
-                 "the state is unverified: the offset was committed without a checksum"));
-  CHECK(world.warnings.empty());
-  CHECK(world.process().empty());
-  CHECK(mentions(world.notes, "with 1 keys, verified"));
+  world.set_offset(GENERATE(0, 2));
+  CHECK(mentions(world.process(), "do not match the checksum committed with offset 2"));
 }
 
 TEST_CASE("An offset of release 2c5bdde opens, and gets a checksum", "[processor][checksum]") {
@@ -184,7 +179,7 @@ TEST_CASE("An offset that lags the snapshots is no alarm", "[processor][checksum
   CHECK(world.process().empty());
   world.set_offset(1, older);
   CHECK(world.process().empty());
-  CHECK(mentions(world.notes, "unverified: the offset is behind the snapshots"));
+  CHECK(world.host->counters().verified_takeovers == 1);
   CHECK(world.host->counters().state_mismatches == 0);
 }
 

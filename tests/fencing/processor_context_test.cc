@@ -98,7 +98,7 @@ TEST_CASE("A timer fires once on an idle partition, also after a crash", "[proce
   CHECK(world.output().empty());
   world.wait(2);
   CHECK(world.output() == Texts{"a=12"});
-  CHECK(world.written().back() == "a=null");
+  CHECK(std::ranges::count(world.written(), "a=null") == 1);
   world.host->kill();
   world.start();
   world.wait(60);

@@ -1,4 +1,5 @@
-// The copy of the group's offset in the snapshots: what a start does after that offset has expired.
+// The copy of the group's offset in the snapshots: which record carries it, and what a start does
+// after that offset has expired or was reset.
 #include "protocol/messages/create_partitions.h"
 #include "protocol/messages/delete_groups.h"
 #include "protocol/messages/delete_records.h"
@@ -50,8 +51,7 @@ struct ExpiryWorld : ProcessorWorld {
 
 TEST_CASE("An expired offset resumes exactly, whatever the last flush wrote",
           "[processor][position]") {
-  const auto [first, last] = GENERATE(table<Texts, Texts>({{{}, {}},
-                                                           {{}, {"a=."}},
+  const auto [first, last] = GENERATE(table<Texts, Texts>({{{}, {"a=."}},
                                                            {{}, {"a=-"}},
                                                            {{"a=-"}, {"a=."}},
                                                            {{"a=1"}, {"a=-"}},
@@ -85,13 +85,24 @@ TEST_CASE("Only a partition that has written something needs on_missing_offset",
   world.expire_tombstones();
   world.expire_offset();
   CHECK(world.stop_cause() == (has_output ? EventCause::missing_offset : EventCause::none));
-  CHECK(world.host.value().counters().records == 0);
+  CHECK(world.host.value().counters().records == (has_output ? 0 : 1));
+}
+
+TEST_CASE("A partition that had read nothing names what its next start leaves out",
+          "[processor][position]") {
+  ExpiryWorld world;
+  world.options.settings.emplace_back("auto.offset.reset=latest");
+  world.produce_and_process({"a=1"});
+  world.expire_offset();
+  CHECK(world.warnings.empty());
+  world.produce_and_process({"a=2"});
+  CHECK(mentions(world.warnings, "without the records below offset 2"));
 }
 
 TEST_CASE("The checks of an offset outlive it", "[processor][position]") {
   ExpiryWorld world;
   world.produce_and_process({"a=1", "b=1"});
-  world.expire_offset();
+  GENERATE(false, true) ? world.expire_offset() : world.set_offset(2);
   SECTION("lost snapshots") {
     world.produce_records({{protocol::no_timestamp, SharedBytes::copy_of("a"), std::nullopt}},
                           {"state", 0});
@@ -101,11 +112,13 @@ TEST_CASE("The checks of an offset outlive it", "[processor][position]") {
     const protocol::CreatePartitionsRequest request{.topics = {{"in", 2, std::nullopt}}};
     REQUIRE(world.run(world.client.call_any(request)).ok());
     world.options.safety.on_added_partitions = AddedPartitions::refuse;
+    world.produce({"a=2"}, "in", 1);
     CHECK(world.stop_cause() == EventCause::added_partitions);
+    CHECK(world.committed("state", 1).empty());
   }
 }
 
-TEST_CASE("A later snapshot of an earlier release overrides the copy", "[processor][position]") {
+TEST_CASE("A whole flush of an earlier release overrides the copy", "[processor][position]") {
   ExpiryWorld world;
   world.produce_and_process({"a=1"});
   world.produce({"b=1", "b=2", "b=3"});
@@ -113,9 +126,16 @@ TEST_CASE("A later snapshot of an earlier release overrides the copy", "[process
   protocol::NewRecord snapshot{protocol::no_timestamp, SharedBytes::copy_of("b"),
                                SharedBytes::copy_of("1")};
   snapshot.headers.push_back(source_header(1, 0, to_string(world.client.topic_id("in"))));
+  const bool ends_flush = GENERATE(true, false);
+  if (ends_flush)
+    snapshot.headers.push_back({std::string(flush_header_name), SharedBytes::copy_of("2")});
   world.produce_records({snapshot}, {"state", 0});
   world.expire_offset();
-  const bool is_lost = GENERATE(false, true);
+  if (!ends_flush) {
+    CHECK(world.stop_cause() == EventCause::checksum_mismatch);
+    world.options.safety.on_data_loss = OffsetReset::earliest;
+  }
+  const bool is_lost = GENERATE(false, true) && ends_flush;
   if (is_lost) world.delete_input_below(3);
   CHECK(world.stop_cause() == (is_lost ? EventCause::offset_out_of_range : EventCause::none));
   CHECK(world.written().back() == (is_lost ? "b=1" : "b=123"));
@@ -124,18 +144,134 @@ TEST_CASE("A later snapshot of an earlier release overrides the copy", "[process
 TEST_CASE("The position record is a key only to earlier releases", "[processor][position]") {
   ExpiryWorld world;
   world.produce_and_process({"a=-"});
-  world.produce_and_process({"a=1"});
-  CHECK(world.run(recover_snapshots(world.client, {"state", 0})).value().snapshots.size() == 1);
+  CHECK(world.run(recover_snapshots(world.client, {"state", 0})).value().snapshots.empty());
   StateTable released;
-  released.put(released.find("a"), "1", StateTable::no_timer, 0);
   released.put(released.find(position_key), "", StateTable::no_timer, 0);
   const std::string metadata =
-      to_offset_metadata(parse_offset_metadata(world.offset_metadata()), {released.digest(), 2, 1});
+      to_offset_metadata(parse_offset_metadata(world.offset_metadata()), {released.digest(), 1, 1});
   CHECK(world.offset_metadata().starts_with(metadata + ":"));
-  world.set_offset(2, metadata);
+  world.set_offset(1, metadata);
   world.start();
   CHECK(world.status().partitions.at(0).is_verified);
-  CHECK(world.status().partitions.at(0).keys == 1);
+  CHECK(world.status().partitions.at(0).keys == 0);
+}
+
+TEST_CASE("Only a partition without live keys has a position record", "[processor][position]") {
+  ProcessorWorld world;
+  Texts expected;
+  for (const auto& [input, records] :
+       std::vector<std::pair<Texts, Texts>>{{{}, {}},
+                                            {{"a=1", "b=22"}, {"a=1", "b=22"}},
+                                            {{"b="}, {"a=1"}},
+                                            {{"a=-"}, {"a=null", "b=22"}},
+                                            {{"b=-"}, {"b=null", "__fencepost_position="}},
+                                            {{"c=1"}, {"__fencepost_position=null", "c=1"}}}) {
+    world.produce_and_process(input);
+    expected.insert(expected.end(), records.begin(), records.end());
+    REQUIRE(world.committed("state", 0) == expected);
+  }
+}
+
+TEST_CASE("A takeover removes a position record that release 0.5.0 has left",
+          "[processor][position]") {
+  ProcessorWorld world;
+  const bool has_state = GENERATE(false, true);
+  world.produce_and_process(has_state ? Texts{"a=1"} : Texts());
+  const std::string metadata = world.offset_metadata();
+  const TopicIds ids = parse_offset_metadata(metadata);
+  CommittedState committed = parse_committed_state(metadata).value();
+  const PositionCopy copy{world.offset(), -1, to_offset_metadata({ids.input}, committed)};
+  protocol::NewRecord record = tests::record(std::string(position_key), "");
+  record.timestamp = protocol::no_timestamp;
+  record.headers = {source_header(copy.offset - 1, -1, to_string(ids.input)),
+                    {std::string(position_header_name), SharedBytes::copy_of(copy.text())}};
+  world.produce_records({record}, {"state", 0});
+  committed.has_position_record = true;
+  world.set_offset(copy.offset, to_offset_metadata(ids, committed));
+  world.start();
+  CHECK(world.status().partitions.at(0).is_verified);
+  CHECK(world.offset_metadata() == metadata);
+  CHECK(world.stop().empty());
+  Texts expected{"__fencepost_position=", "__fencepost_position=null"};
+  if (has_state) expected = {"a=1", expected[0], expected[1], "a=1"};
+  CHECK(world.committed("state", 0) == expected);
+}
+
+TEST_CASE("No reserved key of a snapshot topic reaches a fold or a callback",
+          "[processor][position]") {
+  ProcessorWorld world;
+  world.context_fold = copy_and_concatenate;
+  world.produce_and_process({"x=-"});
+  world.produce_and_process({"a=1", "x=-"});
+  REQUIRE(world.committed("state", 0).size() == 4);
+  Texts keys;
+  RecoveryOptions reading;
+  reading.on_record = [&](const protocol::Record& it) { keys.emplace_back(it.key.value().text()); };
+  REQUIRE(world.run(recover_snapshots(world.client, {"state", 0}, reading)).ok());
+  world.create("second");
+  world.options.input = "state";
+  world.options.snapshots = "second";
+  world.context_fold = [&](KeyState, const InputRecord& record, Context&) {
+    keys.emplace_back(record.key);
+    return NewState(record.value);
+  };
+  CHECK(world.process().empty());
+  CHECK(keys == Texts{"a", "a"});
+}
+
+TEST_CASE("A key that carries the copy keeps its timer and the time of its source",
+          "[processor][position]") {
+  ExpiryWorld world;
+  world.options.settings.insert(world.options.settings.end(),
+                                {"time.mode=event", "time.confirm.records=1"});
+  world.options.event_time = [](const InputRecord& record) { return 1'000 * (record.offset + 1); };
+  std::vector<bool> are_late;
+  world.context_fold = [&](KeyState, const InputRecord& record, Context& context) {
+    are_late.push_back(record.is_late);
+    context.set_timer(9'000);
+    return NewState("same");
+  };
+  world.on_timer = [](KeyState, const Timer&, Context&) { return NewState(); };
+  world.produce_and_process({"a=1"});
+  world.produce_and_process({"a=2", "a=3"});
+  world.expire_tombstones();
+  REQUIRE(world.written() == Texts{"a=same"});
+  world.set_offset(0);
+  world.options.event_time = [](const InputRecord& record) { return 600 * record.offset; };
+  CHECK(world.process().empty());
+  CHECK(are_late == std::vector{false, false, false, true, false});
+}
+
+TEST_CASE("A start at the end skips nothing while the only other broker is unreachable",
+          "[processor][position]") {
+  minibroker::ClusterSettings settings = ProcessorWorld::settings();
+  settings.broker_count = 2;
+  settings.offsets_topic_replication_factor = settings.transaction_state_log_replication_factor = 2;
+  settings.topics = {{"in", 1, 2}, {"state", 1, 2, {{"cleanup.policy", "compact"}}}};
+  ProcessorWorld world(settings);
+  REQUIRE(world.process().empty());  // creates the internal topics
+  for (const char* topic : {"in", "state", "__consumer_offsets", "__transaction_state"}) {
+    world.brokers().elect(topic, 0, minibroker::Election::clean, 1, world.now());
+    world.wait(1);
+    REQUIRE(world.partition(topic, 0).leader_id == 1);
+  }
+  world.produce({"a=old"});
+  world.options.settings.insert(world.options.settings.end(),
+                                {"group.id=new", "client.id=new", "auto.offset.reset=latest"});
+  minibroker::sim::FaultRule silence{
+      .action = minibroker::sim::FaultAction::hold, .client_id = "new", .count = -1};
+  silence.to_broker = 2;
+  const std::uint64_t rule = world.brokers().faults().add(silence);
+  // The rebalance itself confirms the coordinator for a takeover that follows it at once.
+  world.brokers().faults().add({.action = minibroker::sim::FaultAction::delay,
+                                .api_key = protocol::ApiKey::init_producer_id,
+                                .delay = std::chrono::seconds(10)});
+  world.host.emplace(*world.world, world.resolved());
+  REQUIRE(world.world->run_until([&] { return world.hits(rule) > 0; }));
+  world.produce({"a=1"});
+  REQUIRE(world.host->counters().takeovers == 0);
+  world.wait(3);
+  CHECK(world.written() == Texts{"a=1"});
 }
 
 TEST_CASE("An unchanged position is not written again", "[processor][position]") {

@@ -117,6 +117,7 @@ struct ProcessorWorld : tests::SimulatedCluster {
   Texts written() {
     Texts records = committed("state", 0);
     std::erase(records, std::string(position_key) + "=");
+    std::erase(records, std::string(position_key) + "=null");
     return records;
   }
   Texts output() { return committed("out", 0); }

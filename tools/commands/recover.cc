@@ -113,6 +113,7 @@ int run(const RecoverOptions& options) {
   Result<std::unique_ptr<ClusterCommand>> command = ClusterCommand::make(options.cluster);
   if (!command) return report_error("recover", command.error());
   fencing::RecoveryOptions reading = recovery_options(*stall_timeout);
+  reading.shows_reserved_keys = true;
   OneKey one;
   if (options.key)
     reading.on_record_view = [&](const protocol::Record& it) {

@@ -31,15 +31,16 @@ std::string place(const SeenPartition& partition, const SeenSnapshot& snapshot) 
          std::to_string(snapshot.offset) + ": key " + snapshot.key;
 }
 
-// A bare sum claims nothing about the tally's other fields.
+// A bare sum claims nothing about the tally's other fields. A key that carries the copy of the
+// offset may name a later record of another key.
 std::optional<Tally> tally_of(const SeenSnapshot& snapshot,
                               const std::map<std::string, History>& histories) {
   const std::optional<std::int64_t> sum = parse_number<std::int64_t>(snapshot.value);
   if (!sum) return fencing::example::parse_tally(snapshot.value);
   const auto history = histories.find(snapshot.key);
-  if (history == histories.end() || !history->second.contains(snapshot.input_offset))
+  if (history == histories.end() || snapshot.input_offset < history->second.begin()->first)
     return std::nullopt;
-  Tally tally = history->second.at(snapshot.input_offset);
+  Tally tally = std::prev(history->second.upper_bound(snapshot.input_offset))->second;
   tally.sum = *sum;
   return tally;
 }

@@ -26,6 +26,12 @@ void hide_owned_partitions(const SharedBytes& request, SharedBytes& response) {
                  ->flatten();
 }
 
+// One that only closes a fetch session asks for no records.
+bool is_large_fetch(const protocol::FetchRequest& request) {
+  const bool only_closes = request.session_epoch == -1 && request.topics.empty();
+  return request.max_bytes > small_fetch_bytes && !only_closes;
+}
+
 protocol::ErrorCode membership_error(const SharedBytes& request, const SharedBytes& response) {
   switch (api_key_in(request)) {
     case protocol::ApiKey::join_group:
@@ -64,7 +70,7 @@ WireTap Fleet::tap(int worker) {
   tap.on_request = [this, worker, checker](const SharedBytes& request) {
     checker->on_request(request);
     if (context_.plan.has_small_fetches && api_key_in(request) == protocol::ApiKey::fetch &&
-        request_in<protocol::FetchRequest>(request).max_bytes > small_fetch_bytes)
+        is_large_fetch(request_in<protocol::FetchRequest>(request)))
       context_.findings.violate(worker_name(worker) + " asks for more than fetch.max.bytes");
   };
   tap.on_response = [this, worker, checker](const SharedBytes& request, SharedBytes& response) {

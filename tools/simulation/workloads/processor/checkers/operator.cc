@@ -48,8 +48,7 @@ void note_paths(Findings& findings, const ProcessorEvent& event) {
   findings.reach("takeover: waited for an unstable offset", cause == EventCause::unstable_offset);
   findings.reach("takeover: outlasted delete.retention.ms and was repeated",
                  cause == EventCause::slow_recovery);
-  findings.reach("takeover: unverified, as the offset lags",
-                 action == EventAction::unverified && cause == EventCause::offset_behind);
+  findings.reach("takeover: the offset lags the snapshots", cause == EventCause::offset_behind);
   findings.reach("reader: stale leader recognized", cause == EventCause::stale_leader);
   findings.reach("fence: flush at revocation refused",
                  action == EventAction::given_up && cause == EventCause::flush_fenced);

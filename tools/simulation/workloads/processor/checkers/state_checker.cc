@@ -94,12 +94,18 @@ std::optional<std::size_t> StateChecker::entries_up_to(
   return is_decided ? std::optional(index) : std::nullopt;
 }
 
+bool StateChecker::changes_state(const LogHistory::Indexes& commit) const {
+  Table after = actual_;
+  for (const std::size_t index : commit) apply_snapshot(after, snapshots_.entries()[index].record);
+  return after != actual_;
+}
+
 // Returns false when the input that it names has not been seen or decided yet.
 bool StateChecker::check_commit(const LogHistory::Indexes& commit) {
   const protocol::Record& newest = snapshots_.entries()[commit.back()].record;
   // It only copies the group's offset, which check_offset() judges.
-  if (commit.size() == 1 && fencing::is_position_record(newest) &&
-      flush_number_of(newest) == last_flush_)
+  if (fencing::has_source(newest) && flush_number_of(newest) == last_flush_ &&
+      !changes_state(commit))
     return true;
   const Result<fencing::SnapshotSource> source = fencing::source_of(newest);
   if (!source) {

@@ -61,6 +61,7 @@ class StateChecker {
 
  private:
   void check_commits();
+  [[nodiscard]] bool changes_state(const LogHistory::Indexes& commit) const;
   bool check_commit(const LogHistory::Indexes& commit);
   [[nodiscard]] std::optional<std::size_t> entries_up_to(
       const fencing::SnapshotSource& source) const;

@@ -1,0 +1,313 @@
+#include "fencing/takeover_rule.h"
+
+#include <vector>
+
+#include "protocol/base/text.h"
+
+namespace fencepost::fencing {
+
+namespace {
+
+// After a truncation, a later leader's records have lower offsets than the lost ones.
+bool is_later(const InputPosition& one, const InputPosition& other) {
+  const bool epochs_decide =
+      one.leader_epoch >= 0 && other.leader_epoch >= 0 && one.leader_epoch != other.leader_epoch;
+  return epochs_decide ? one.leader_epoch > other.leader_epoch : one.offset > other.offset;
+}
+
+std::string offset_range(const InputPosition& begin, const InputPosition& end) {
+  return "offsets " + std::to_string(begin.offset) + " to " + std::to_string(end.offset - 1);
+}
+
+class TakeoverJudge {
+ public:
+  explicit TakeoverJudge(const TakeoverFacts& facts) : facts_(facts) {
+    read_checksums();
+    Uuid last_input = committed_ids_.input;
+    if (last_input.is_zero() && facts.newest_source) last_input = facts.newest_source->topic_id;
+    if (last_input.is_zero()) last_input = facts.last_input_id;
+    verdict_.is_input_recreated = is_recreated(last_input, facts.topic_ids.input);
+    verdict_.is_offset_behind = (has_offset() || !has_copy_) && is_later(folded_, facts.offset);
+    is_current_ =
+        committed_ && !verdict_.is_offset_behind && committed_->flush_number >= state_.flush_number;
+    // A current offset repeats the copy, or knows of flushes that the snapshots have lost.
+    verdict_.witness = is_current_ ? committed_ : copied_;
+    verdict_.uses_copy = !is_current_ && has_copy_;
+    verdict_.may_adopt = facts.verifies_state && facts.adoption != 0 && has_offset() &&
+                         !has_used_label(committed_) && !has_used_label(copied_);
+    verdict_.position = stored_;
+  }
+
+  TakeoverVerdict judge() {
+    if (!has_offset() && is_new()) return start_as_new();
+    if (const std::string changes = verdict_.may_adopt ? list_changes() : ""; !changes.empty())
+      return adopt(changes);
+    if (verdict_.is_input_recreated || are_snapshots_replaced()) return report_replaced_topic();
+    const bool is_refused =
+        !has_offset() && facts_.has_snapshots && facts_.on_missing_offset == OffsetReset::refuse;
+    if (contradicts(verdict_.witness) && !is_refused) return report_mismatch();
+    if (verdict_.witness && facts_.state && !is_refused)
+      verdict_.check = Check::verified;
+    else
+      set_check(
+          Check::unverified, EventCause::no_checksum,
+          std::string(has_offset() && !committed_ ? "the offset was committed without a checksum"
+                                                  : "the group has no offset for these snapshots") +
+              ", and the snapshots have no copy of one");
+    if (has_offset())
+      follow_offset();
+    else
+      replace_missing_offset();
+    return verdict_;
+  }
+
+ private:
+  using Check = TakeoverVerdict::Check;
+  using Start = TakeoverVerdict::Start;
+
+  void read_checksums() {
+    if (!facts_.verifies_state) return;
+    committed_ = parse_committed_state(facts_.metadata);
+    // An owner that stores no checksums has outdated any copy.
+    if (!committed_ && (committed_ids_ != TopicIds() || state_.ends_in_format_1)) return;
+    is_reset_ = !committed_;
+    if (!facts_.copy) return;
+    copied_ = parse_committed_state(facts_.copy->metadata);
+    has_copy_ =
+        !is_recreated(parse_offset_metadata(facts_.copy->metadata).input, facts_.topic_ids.input);
+    ends_within_flush_ = has_copy_ && folded_.offset > facts_.copy->offset;
+    if (has_copy_ && !ends_within_flush_)
+      stored_ = InputPosition(facts_.copy->offset, facts_.copy->leader_epoch);
+  }
+
+  [[nodiscard]] bool has_offset() const { return facts_.offset.offset >= 0; }
+  [[nodiscard]] bool has_state(const StateDigest& digest) const {
+    return digest.keys > state_.reserved_keys;
+  }
+  [[nodiscard]] bool has_used_label(const std::optional<CommittedState>& stored) const {
+    return stored && stored->adoption == facts_.adoption;
+  }
+  [[nodiscard]] bool are_snapshots_replaced() const {
+    return is_recreated(committed_ids_.snapshots, facts_.topic_ids.snapshots);
+  }
+  [[nodiscard]] bool contradicts(const std::optional<CommittedState>& stored) const {
+    return stored && facts_.state && stored->digest != state_.digest &&
+           stored->digest != with_position_record(state_.digest);
+  }
+  // A stage that has stored only watermarks may get another input.
+  [[nodiscard]] bool is_new() const {
+    if (!verdict_.is_input_recreated) return !facts_.has_snapshots && !has_copy_;
+    return facts_.last_input_id.is_zero() && copied_ && copied_->is_unused;
+  }
+
+  [[nodiscard]] std::string both_offsets() const {
+    std::string text =
+        "group " + facts_.group_id + " has " +
+        (has_offset() ? "offset " + std::to_string(facts_.offset.offset) : "no committed offset") +
+        " for " + to_string(facts_.input) + ", and " + to_string(facts_.snapshots);
+    if (copied_ && facts_.copy)
+      return text + " has a copy of offset " + std::to_string(facts_.copy->offset) +
+             (has_copy_ ? "" : " of another input topic") +
+             (ends_within_flush_ ? " and a part of a later flush" : "");
+    if (!facts_.newest_source)
+      return text + (facts_.has_snapshots ? " has snapshots" : " is empty");
+    return text + " has snapshots up to offset " + std::to_string(facts_.newest_source->offset + 1);
+  }
+  [[nodiscard]] std::string both_checksums() const {
+    return "expected " + to_string(verdict_.witness.value_or(CommittedState()).digest) +
+           ", found " + to_string(state_.digest);
+  }
+
+  void set_check(Check check, EventCause cause, std::string reason) {
+    verdict_.check = check;
+    verdict_.cause = cause;
+    verdict_.reason = std::move(reason);
+  }
+  void warn(EventCause cause, const std::string& result,
+            EventAction action = EventAction::reported) {
+    verdict_.warning = ProcessorEvent{cause, both_offsets() + result, action};
+  }
+  void warn_of_skip() {
+    warn(EventCause::offset_ahead, "; the partition follows the group, and skips " +
+                                       offset_range(stored_, verdict_.position));
+  }
+  // The input resumes where the snapshots end, whatever the group has committed since.
+  void return_to_snapshots() {
+    verdict_.witness = copied_;
+    verdict_.uses_copy = has_copy_;
+  }
+
+  TakeoverVerdict start_as_new() {
+    verdict_.start = Start::as_new;
+    verdict_.witness.reset();
+    verdict_.starts_over = verdict_.is_input_recreated;
+    if (verdict_.starts_over)
+      warn(EventCause::recreated_input,
+           ", of which nothing was folded; the partition starts as a new one");
+    else if (facts_.had_owner && facts_.verifies_state)
+      warn(EventCause::missing_offset,
+           ", although it has had an owner; the partition starts as a new one");
+    return verdict_;
+  }
+
+  TakeoverVerdict report_loss(Check check, EventCause cause, const std::string& text) {
+    set_check(check, cause, text + "; " + both_offsets());
+    verdict_.start = Start::by_policy;
+    return_to_snapshots();
+    return verdict_;
+  }
+
+  TakeoverVerdict report_mismatch() {
+    return report_loss(Check::mismatch, EventCause::checksum_mismatch,
+                       "the snapshots in " + to_string(facts_.snapshots) +
+                           " do not match the checksum committed with offset " +
+                           std::to_string(is_current_ || !facts_.copy ? facts_.offset.offset
+                                                                      : facts_.copy->offset) +
+                           ": " + both_checksums() +
+                           "; snapshots were lost, or written by another program");
+  }
+
+  TakeoverVerdict report_replaced_topic() {
+    const std::string damage =
+        contradicts(copied_) ? ", and the snapshots do not match their own checksum" : "";
+    if (!verdict_.is_input_recreated)
+      return report_loss(Check::unverified, EventCause::recreated_snapshots,
+                         "topic " + facts_.snapshots.topic +
+                             " is not the snapshot topic for which group " + facts_.group_id +
+                             " committed its offset: it was recreated or replaced" + damage);
+    std::string text = "topic " + facts_.input.topic + " was recreated after the snapshots in " +
+                       to_string(facts_.snapshots) + " were written" + damage;
+    if (!has_offset())
+      text += ", and group " + facts_.group_id + " has no offset for it, which state.adopt needs";
+    return report_loss(Check::unverified, EventCause::recreated_input, text);
+  }
+
+  // Empty if there is nothing to adopt.
+  [[nodiscard]] std::string list_changes() const {
+    std::vector<std::string> changes;
+    if (verdict_.is_input_recreated) changes.emplace_back("the input is another topic");
+    if (are_snapshots_replaced()) changes.emplace_back("the snapshots are in another topic");
+    if (contradicts(verdict_.witness))
+      changes.push_back("its checksum differs: " + both_checksums());
+    if (!verdict_.witness && state_.has_headerless)
+      changes.emplace_back("another program has written snapshots");
+    return join(changes, "; ");
+  }
+
+  // Whether the group's offset was committed for another flush than the last one in the snapshots.
+  // In the original topic, only a matching copy proves that: after a key was corrected, compaction
+  // may have removed the newest copy.
+  [[nodiscard]] bool is_of_other_flush() const {
+    if (!committed_ || !contradicts(committed_)) return false;
+    if (!has_state(committed_->digest) && !has_state(state_.digest)) return false;
+    if (copied_ && !contradicts(copied_)) return true;
+    return are_snapshots_replaced() && (committed_->flush_number != state_.flush_number ||
+                                        (has_copy_ && stored_ < facts_.offset));
+  }
+
+  TakeoverVerdict adopt(const std::string& changes) {
+    set_check(Check::adopted, EventCause::adopted_state, changes + "; " + both_offsets());
+    const bool is_other_input =
+        verdict_.is_input_recreated ||
+        (facts_.newest_source &&
+         is_recreated(facts_.newest_source->topic_id, facts_.topic_ids.input));
+    if (is_of_other_flush() &&
+        (is_other_input || ends_within_flush_ || (!has_copy_ && !facts_.newest_source))) {
+      verdict_.start = Start::never;
+      verdict_.reason = "state.adopt cannot tell where the input resumes: " + both_offsets() +
+                        ". The group's offset was committed for another state; reset it to the "
+                        "first record that these snapshots lack";
+    } else if (is_other_input) {
+      // The leader epochs of a mirrored topic are unrelated to those of the original.
+      verdict_.position = InputPosition(facts_.offset.offset);
+      verdict_.moves_source = true;
+    } else if (is_of_other_flush() && stored_ <= facts_.offset) {
+      return_to_snapshots();
+      verdict_.reason += ", where the partition resumes";
+      if (stored_ < facts_.offset)
+        verdict_.reason +=
+            ": it folds " + offset_range(stored_, facts_.offset) + " again, with their output";
+    } else {
+      follow_offset();
+      verdict_.moves_source = is_current_ && stored_ < facts_.offset;
+      if (committed_ && copied_ && verdict_.moves_source && contradicts(committed_) &&
+          copied_->flush_number < committed_->flush_number)
+        warn_of_skip();
+    }
+    return verdict_;
+  }
+
+  // The records from folded_ to stored_ have left no state and no output, so they may come again.
+  void follow_offset() {
+    const InputPosition& asked = facts_.offset;
+    if (is_current_) {
+      verdict_.position = asked;
+      return;
+    }
+    // An outdated commit of a Processor asks for nothing.
+    const InputPosition allowed = verdict_.is_offset_behind ? folded_ : asked;
+    if (!has_copy_ || (is_reset_ && allowed != stored_)) verdict_.position = allowed;
+    verdict_.is_rewound = verdict_.position < stored_;
+    const std::string resuming = "; resuming at " + std::to_string(verdict_.position.offset);
+    if (verdict_.position != asked)
+      warn(EventCause::offset_behind,
+           "; the group is behind its snapshots" + resuming + ", so that nothing is counted twice");
+    else if (verdict_.is_rewound)
+      warn(EventCause::offset_behind,
+           resuming + ", because " + offset_range(asked, stored_) + " left no state or output");
+    else if (is_reset_ && asked > stored_)
+      warn_of_skip();
+  }
+
+  void replace_missing_offset() {
+    const OffsetReset policy = facts_.on_missing_offset;
+    const std::string risk = has_copy_ ? "" : ", so a replay can bring removed keys back";
+    if (!facts_.has_snapshots) {
+      // A start at the end would skip records, and a watermark that was sent must not go back.
+      if (policy != OffsetReset::refuse || facts_.starts_at_end ||
+          (copied_ && copied_->time.promised_ms > 0))
+        return warn(EventCause::missing_offset, ", from which it resumes");
+      verdict_.start = Start::again;
+      verdict_.is_rewound = true;
+      warn(EventCause::missing_offset,
+           "; the partition has no state or output, so it processes its input again. To resume at "
+           "the copy instead, reset the group to that offset, or set the policy on_missing_offset "
+           "to earliest before such a start");
+    } else if (policy == OffsetReset::earliest && facts_.verifies_state &&
+               (has_copy_ || facts_.newest_source)) {
+      warn(EventCause::missing_offset, risk, EventAction::resumed);
+    } else {
+      verdict_.start = Start::by_policy;
+      verdict_.cause = EventCause::missing_offset;
+      verdict_.reason =
+          both_offsets() + (has_copy_ ? ", from which the policy earliest resumes" : risk);
+    }
+  }
+
+  const TakeoverFacts& facts_;
+  const RestoredState state_ = facts_.state.value_or(RestoredState());
+  const TopicIds committed_ids_ = parse_offset_metadata(facts_.metadata);
+  // After the last record that has changed the state or written output.
+  const InputPosition folded_ = folded_position(facts_.newest_source, facts_.topic_ids.input);
+  InputPosition stored_ = folded_;           // where the snapshots stand: at their copy, if any
+  std::optional<CommittedState> committed_;  // with the group's offset
+  std::optional<CommittedState> copied_;     // with the copy
+  bool has_copy_ = false;                    // for this input
+  bool is_reset_ = false;                    // no owner has committed the group's offset
+  bool ends_within_flush_ = false;           // the record with a newer copy is gone
+  bool is_current_ = false;  // a Processor has committed it, with the newest snapshots or later
+  TakeoverVerdict verdict_;
+};
+
+}  // namespace
+
+TakeoverVerdict judge_takeover(const TakeoverFacts& facts) {
+  return TakeoverJudge(facts).judge();
+}
+
+InputPosition folded_position(const std::optional<SnapshotSource>& source, const Uuid& input_id) {
+  if (!source || is_recreated(source->topic_id, input_id)) return 0;
+  return {source->offset + 1, source->leader_epoch};
+}
+
+}  // namespace fencepost::fencing

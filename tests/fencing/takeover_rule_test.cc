@@ -1,0 +1,152 @@
+// The rule of a takeover as a table. Unless a row changes it, flush 2 has left one key at record
+// 14, and the snapshots have a copy of offset 20.
+#include "fencing/takeover_rule.h"
+
+#include "tests/catch.h"
+
+namespace fencepost::fencing {
+
+namespace {
+
+// What differs from that, as bits.
+enum RuleScene : unsigned {
+  was_reset = 1 << 0,    // the group's offset has no metadata
+  older_flush = 1 << 1,  // it was committed with flush 1
+  newer_flush = 1 << 2,  // or with flush 3
+  older_owner = 1 << 3,  // or with topic ids only
+  lost_key = 1 << 4,
+  no_copy = 1 << 5,
+  no_records = 1 << 6,
+  stateless = 1 << 7,
+  other_snapshots = 1 << 8,
+  other_input = 1 << 9,
+  new_label = 1 << 10,
+  used_label = 1 << 11,
+  resumes = 1 << 12,     // on_missing_offset=earliest
+  skips = 1 << 13,       // on_missing_offset=latest
+  at_end = 1 << 14,      // auto.offset.reset=latest
+  half_flush = 1 << 15,  // a snapshot of record 24 follows the copy
+};
+
+TakeoverFacts facts_of(std::int64_t offset, unsigned scene) {
+  const auto has = [scene](unsigned bits) { return (scene & bits) != 0; };
+  const Uuid old_id = parse_uuid("AAAAAAAAAAAAAAAAAAABAA").value();
+  const Uuid new_id = parse_uuid("AAAAAAAAAAAAAAAAAAACAA").value();
+  const auto state_of = [&](int flush) {
+    if (has(stateless)) return CommittedState();
+    return CommittedState{
+        {1, static_cast<std::uint64_t>(flush)}, flush, 1, {}, has(used_label) ? 7U : 0};
+  };
+  TakeoverFacts facts{"g", {"in", 0}, {"state", 0}};
+  if (has(resumes | skips))
+    facts.on_missing_offset = has(skips) ? OffsetReset::latest : OffsetReset::earliest;
+  facts.starts_at_end = has(at_end);
+  facts.verifies_state = true;
+  facts.adoption = has(new_label | used_label) ? 7 : 0;
+  facts.topic_ids = {has(other_input) ? new_id : old_id, has(other_snapshots) ? new_id : old_id};
+  facts.offset = offset;
+  if (offset >= 0 && !has(was_reset))
+    facts.metadata =
+        to_offset_metadata({old_id, old_id}, state_of(2 + has(newer_flush) - has(older_flush)));
+  if (has(older_owner)) facts.metadata = to_offset_metadata({old_id, old_id});
+  facts.state = RestoredState();
+  if (!has(no_copy | no_records))
+    facts.copy = PositionCopy{20, 0, to_offset_metadata({old_id}, state_of(2))};
+  if (has(stateless | no_records)) return facts;
+  facts.has_snapshots = true;
+  facts.newest_source = SnapshotSource{has(half_flush) ? 24 : 14, 0, old_id};
+  facts.state = RestoredState{has(lost_key | half_flush) ? StateDigest() : state_of(2).digest, 2};
+  return facts;
+}
+
+struct RuleRow {
+  std::int64_t offset;
+  unsigned scene;
+  TakeoverVerdict::Check check;
+  TakeoverVerdict::Start start;
+  std::int64_t position;
+  EventCause cause;  // of the warning, or else of the verdict
+};
+
+std::vector<RuleRow> rule_rows() {
+  using enum TakeoverVerdict::Check;
+  using enum TakeoverVerdict::Start;
+  using enum EventCause;
+  constexpr unsigned backup = newer_flush | other_snapshots;
+  return {
+      {20, 0, verified, at_position, 20, none},
+      {25, 0, verified, at_position, 25, none},
+      {20, no_copy, verified, at_position, 20, none},
+      {10, older_flush, verified, at_position, 20, offset_behind},
+      {20, older_flush, verified, at_position, 20, none},
+      {10, older_flush | no_copy, unverified, at_position, 15, offset_behind},
+      {30, older_owner | lost_key, unverified, at_position, 30, no_checksum},
+      // Resets.
+      {20, was_reset, verified, at_position, 20, none},
+      {21, was_reset, verified, at_position, 21, offset_ahead},
+      {17, was_reset, verified, at_position, 17, offset_behind},
+      {14, was_reset, verified, at_position, 15, offset_behind},
+      {0, was_reset | stateless, verified, at_position, 0, offset_behind},
+      {30, was_reset | no_records, unverified, at_position, 30, offset_ahead},
+      // No offset.
+      {-1, no_records, fresh, as_new, 0, none},
+      {-1, 0, unverified, by_policy, 20, missing_offset},
+      {-1, resumes, verified, at_position, 20, missing_offset},
+      {-1, resumes | no_copy, unverified, at_position, 15, missing_offset},
+      {-1, skips, verified, by_policy, 20, missing_offset},
+      {-1, stateless, verified, again, 20, missing_offset},
+      {-1, stateless | resumes, verified, at_position, 20, missing_offset},
+      {-1, stateless | at_end, verified, at_position, 20, missing_offset},
+      // Losses.
+      {20, lost_key, mismatch, by_policy, 20, checksum_mismatch},
+      {0, lost_key | was_reset, mismatch, by_policy, 20, checksum_mismatch},
+      {30, lost_key | was_reset, mismatch, by_policy, 20, checksum_mismatch},
+      {20, lost_key | was_reset | used_label, mismatch, by_policy, 20, checksum_mismatch},
+      {10, lost_key | older_flush, mismatch, by_policy, 20, checksum_mismatch},
+      {-1, lost_key | resumes, mismatch, by_policy, 20, checksum_mismatch},
+      {-1, lost_key | skips, mismatch, by_policy, 20, checksum_mismatch},
+      {50, newer_flush, mismatch, by_policy, 20, checksum_mismatch},
+      {50, backup, unverified, by_policy, 20, recreated_snapshots},
+      {3, other_input | was_reset, unverified, by_policy, 0, recreated_input},
+      {-1, other_input | new_label, unverified, by_policy, 0, recreated_input},
+      {30, half_flush | was_reset, mismatch, by_policy, 25, checksum_mismatch},
+      // Adoptions.
+      {50, new_label | backup | half_flush, adopted, never, 25, adopted_state},
+      {20, new_label, verified, at_position, 20, none},
+      {20, new_label | lost_key, adopted, at_position, 20, adopted_state},
+      {50, new_label | lost_key | newer_flush, adopted, at_position, 50, offset_ahead},
+      {50, new_label | newer_flush, adopted, at_position, 20, adopted_state},
+      {50, new_label | backup, adopted, at_position, 20, adopted_state},
+      {50, new_label | backup | lost_key, adopted, at_position, 20, adopted_state},
+      {50, new_label | backup | no_copy, adopted, at_position, 15, adopted_state},
+      {50, new_label | backup | was_reset, verified, at_position, 50, offset_ahead},
+      {50, new_label | backup | no_records, adopted, never, 0, adopted_state},
+      {50, new_label | backup | no_records | stateless, adopted, at_position, 50, adopted_state},
+      {50, new_label | backup | other_input, adopted, never, 0, adopted_state},
+      {3, new_label | other_input, adopted, at_position, 3, adopted_state},
+      {3, new_label | other_input | was_reset, adopted, at_position, 3, adopted_state},
+  };
+}
+
+}  // namespace
+
+TEST_CASE("The snapshots are the witness, and the group's offset is a request", "[takeover]") {
+  for (const RuleRow& row : rule_rows()) {
+    const TakeoverFacts facts = facts_of(row.offset, row.scene);
+    const TakeoverVerdict verdict = judge_takeover(facts);
+    const ProcessorEvent said =
+        verdict.warning.value_or(ProcessorEvent{verdict.cause, verdict.reason});
+    CAPTURE(row.offset, row.scene, said.detail);
+    CHECK(verdict.check == row.check);
+    CHECK(verdict.start == row.start);
+    CHECK(verdict.position.offset == row.position);
+    CHECK(said.cause == row.cause);
+    if (row.cause == EventCause::none || row.cause == EventCause::no_checksum) continue;
+    const std::string asked =
+        row.offset < 0 ? "no committed offset" : "offset " + std::to_string(row.offset);
+    CHECK(said.detail.find("group g has " + asked) != std::string::npos);
+    CHECK((said.detail.find("copy of offset 20") != std::string::npos) == facts.copy.has_value());
+  }
+}
+
+}  // namespace fencepost::fencing
