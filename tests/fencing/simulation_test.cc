@@ -367,6 +367,17 @@ TEST_CASE("A stage of a release without a shape is not retired while records wai
   CHECK(has_reached(findings, "after a release without a shape: refused"));
 }
 
+TEST_CASE("An operator's repairs end exactly, in a stop, or with a named skip",
+          "[simulation][repair]") {
+  SimulationOptions options{.workload = {}, .runs = 200};
+  options.makes_repairs = [](std::uint64_t) { return true; };
+  const SimulationReport report = simulate(options);
+  INFO(to_string(report));
+  REQUIRE(report.ok());
+  CHECK(report.paths.size() == 8);
+  for (const auto& [path, occurrences] : report.paths) CHECK(occurrences.runs > 0);
+}
+
 TEST_CASE("A fold with hidden state fails, and needs no fault for it", "[simulation]") {
   SimulationOptions options;
   int calls = 0;

@@ -51,6 +51,9 @@ simulation_sources = record_generator_source + files(
   'workloads/processor/races.cc',
   'workloads/processor/run.cc',
   'workloads/processor/workload_timers.cc',
+  'workloads/repair/repair_ledger.cc',
+  'workloads/repair/repair_plan.cc',
+  'workloads/repair/repair_run.cc',
 )
 simulation_lib = static_library('simulation', simulation_sources,
   dependencies: simulation_dependencies, override_options: one_unit)

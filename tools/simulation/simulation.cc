@@ -10,6 +10,7 @@
 #include "tools/simulation/workloads/deployment/deployment_run.h"
 #include "tools/simulation/workloads/processor/conditions.h"
 #include "tools/simulation/workloads/processor/run.h"
+#include "tools/simulation/workloads/repair/repair_run.h"
 
 namespace fencepost::simulation {
 
@@ -39,7 +40,7 @@ void describe_plan(const Plan& plan, Failure& failure) {
 std::vector<SeedPart> parts_of(std::uint64_t seed, const SimulationOptions& options) {
   std::vector<SeedPart> parts;
   if (options.workload.fold || options.workload.context_fold ||
-      (!options.chain && !options.changes_deployment)) {
+      (!options.chain && !options.changes_deployment && !options.makes_repairs)) {
     const Plan plan = selected_plan(seed, options);
     parts.push_back({[plan, &options] { return run_plan(plan, options); },
                      [plan](Failure& it) { describe_plan(plan, it); }});
@@ -55,6 +56,11 @@ std::vector<SeedPart> parts_of(std::uint64_t seed, const SimulationOptions& opti
     const DeploymentPlan plan = deployment_plan(seed, options);
     parts.push_back({[plan, &options] { return run_deployment(plan, options); },
                      [plan](Failure& it) { describe_deployment(plan, it); }});
+  }
+  if (options.makes_repairs && options.makes_repairs(seed)) {
+    const RepairPlan plan = repair_plan(seed, options);
+    parts.push_back({[plan, &options] { return run_repairs(plan, options); },
+                     [plan](Failure& it) { describe_repairs(plan, it); }});
   }
   return parts;
 }

@@ -90,6 +90,9 @@ struct SimulationOptions {
   // If it returns true for a seed, a join of the simulation's own also runs, through changes of its
   // deployment. A workload without a fold is then left out too.
   std::function<bool(std::uint64_t seed)> changes_deployment = {};
+  // The same for a Processor whose operator resets, deletes and renames its group, restores backups
+  // and moves its topics.
+  std::function<bool(std::uint64_t seed)> makes_repairs = {};
 };
 
 // Stops at the first violation and shrinks its fault list.

@@ -98,6 +98,7 @@ int SimulatedTorture::run(std::uint64_t seed, const std::string& fence) const {
   } else {
     options.chain = chain_of_seed;
     options.changes_deployment = [](std::uint64_t it) { return it % 5 == 2; };
+    options.makes_repairs = [](std::uint64_t it) { return it % 2 == 1; };
   }
   if (!faults.empty()) {
     options.faults = parse_fault_numbers(faults);

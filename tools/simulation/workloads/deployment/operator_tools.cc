@@ -4,8 +4,10 @@
 
 #include "client/admin/topics.h"
 #include "client/group/group_member.h"
+#include "client/producer/transactional_producer.h"
 #include "client/routing/response_error.h"
 #include "protocol/messages/delete_groups.h"
+#include "protocol/messages/delete_records.h"
 
 namespace fencepost::simulation {
 
@@ -67,7 +69,60 @@ asio::awaitable<bool> try_group_deletion(client::ClusterClient& tool,
   co_return true;
 }
 
+asio::awaitable<bool> try_creation(client::ClusterClient& tool,
+                                   std::vector<client::NewTopic> topics) {
+  const Result<void> created = co_await client::create_usable_topics(tool, std::move(topics));
+  co_return created.ok();
+}
+
+asio::awaitable<bool> try_produce(client::ClusterClient& tool, TopicPartition partition,
+                                  std::vector<protocol::NewRecord> records) {
+  const asio::any_io_executor executor = co_await asio::this_coro::executor;
+  client::TransactionalProducer producer(executor, tool, {});
+  for (protocol::NewRecord& record : records) producer.append(partition, std::move(record));
+  const client::ProducerOutcome outcome = co_await producer.flush();
+  co_await producer.shut_down();
+  co_return outcome.ok();
+}
+
+asio::awaitable<bool> try_record_deletion(client::ClusterClient& tool, TopicPartition partition,
+                                          std::int64_t end) {
+  protocol::DeleteRecordsRequest request;
+  request.topics.emplace_back().name = partition.topic;
+  request.topics[0].partitions.push_back({partition.partition, end});
+  const auto response = co_await tool.call_leader(partition, std::move(request));
+  co_return response&& client::first_error(*response) == protocol::ErrorCode::none;
+}
+
 }  // namespace
+
+void create_topic_by_hand(Context& context, const client::NewTopic& topic) {
+  context.trace("the operator creates " + topic.name);
+  repeat_tool(context, [&](client::ClusterClient& tool) { return try_creation(tool, {topic}); });
+}
+
+void produce_by_hand(Context& context, const TopicPartition& partition,
+                     const std::vector<protocol::NewRecord>& records) {
+  repeat_tool(context,
+              [&](client::ClusterClient& tool) { return try_produce(tool, partition, records); });
+}
+
+void delete_records_by_hand(Context& context, const TopicPartition& partition, std::int64_t end) {
+  context.trace(fmt::format("the operator deletes {} below offset {}", to_string(partition), end));
+  repeat_tool(context, [&](client::ClusterClient& tool) {
+    return try_record_deletion(tool, partition, end);
+  });
+}
+
+void set_offset_by_hand(Context& context, const std::string& group, const TopicPartition& partition,
+                        std::int64_t offset) {
+  context.trace(fmt::format("the operator resets group {} to offset {}", group, offset));
+  minibroker::GroupState wanted;
+  wanted.group_id = group;
+  wanted.offsets.push_back(
+      {.topic = partition.topic, .partition = partition.partition, .offset = offset});
+  repeat_tool(context, [&](client::ClusterClient& tool) { return try_reset(tool, {wanted}); });
+}
 
 void delete_groups_by_hand(Context& context) {
   context.trace("the operator deletes all groups");

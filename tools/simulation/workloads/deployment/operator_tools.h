@@ -4,10 +4,17 @@
 
 #include <string>
 
+#include "client/admin/new_topic.h"
 #include "tools/simulation/workloads/processor/context.h"
 
 namespace fencepost::simulation {
 
+void create_topic_by_hand(Context& context, const client::NewTopic& topic);
+void produce_by_hand(Context& context, const TopicPartition& partition,
+                     const std::vector<protocol::NewRecord>& records);
+void delete_records_by_hand(Context& context, const TopicPartition& partition, std::int64_t end);
+void set_offset_by_hand(Context& context, const std::string& group, const TopicPartition& partition,
+                        std::int64_t offset);
 void delete_topic_by_hand(Context& context, const std::string& topic);
 // As kafka-consumer-groups.sh --all-groups --reset-offsets --to-current, which drops the metadata.
 void reset_offsets_by_hand(Context& context);

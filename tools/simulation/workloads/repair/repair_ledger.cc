@@ -1,0 +1,86 @@
+#include "tools/simulation/workloads/repair/repair_ledger.h"
+
+#include <fmt/format.h>
+#include <algorithm>
+
+namespace fencepost::simulation {
+
+fencing::NewState fold_serial(fencing::KeyState state, std::string_view value) {
+  if (value.starts_with('-')) return std::nullopt;
+  if (value.starts_with('.')) return fencing::NewState(state);
+  return std::string(state.value_or("")).append(value);
+}
+
+const RepairLedger::Offset* RepairLedger::offset() const {
+  return offsets.contains(group) ? &offsets.at(group) : nullptr;
+}
+
+bool RepairLedger::justifies_stop(fencing::EventCause cause) const {
+  using Cause = fencing::EventCause;
+  const Offset* const asked = offset();
+  const Snapshots* const committed =
+      asked != nullptr && asked->committed_with ? &*asked->committed_with : nullptr;
+  if (cause == Cause::missing_offset) return asked == nullptr && !is_sink;
+  if (cause == Cause::recreated_input) return snapshots.input != input;
+  if (cause == Cause::adopted_state) return snapshots.input != input && committed != nullptr;
+  if (cause == Cause::recreated_snapshots)
+    return committed != nullptr && asked->snapshot_topic != snapshot_topic;
+  // Another group does not know that a loss was adopted.
+  if (cause == Cause::checksum_mismatch)
+    return snapshots.values != snapshots.written ||
+           (has_lost_key && committed != nullptr && committed->values != snapshots.values);
+  return cause == Cause::offset_out_of_range &&
+         (log_start > snapshots.next ||
+          (asked != nullptr && log_start > std::max(asked->next, snapshots.folded)));
+}
+
+std::string RepairLedger::judge(const Start& start) const {
+  if (!start.first) return "the Processor reaches the end of its input without the newest record";
+  const std::int64_t first = *start.first;
+  const Offset* const asked = offset();
+  const bool is_followed = asked != nullptr && asked->next == first;
+  const bool is_reset = asked != nullptr && !asked->committed_with;
+  const auto was_committed_for = [&](const Values& values) {
+    return is_followed && asked->committed_with && asked->committed_with->values == values;
+  };
+  if (start.has_adopted && label == snapshots.label) return "a label of state.adopt is used twice";
+  if (snapshots.values != snapshots.written && !start.has_adopted &&
+      !was_committed_for(snapshots.values))
+    return "a key was lost, and the Processor runs without saying so";
+  if (first < snapshots.folded)
+    return fmt::format("records {} to {} take effect twice", first, snapshots.folded - 1);
+  // Without any state, another input is a new start.
+  const bool is_new = snapshots.folded == 0 && snapshots.input != input;
+  if (first > snapshots.next && !is_new && !was_committed_for(snapshots.values) &&
+      !was_committed_for(snapshots.written) &&
+      !(is_reset && is_followed && start.skipped_to == first))
+    return fmt::format("records {} to {} are skipped unasked or unnamed", snapshots.next,
+                       first - 1);
+  // An adoption may forbid a rewind below its offset.
+  if (is_reset && !is_followed && asked->next >= (label > 0 ? snapshots.next : snapshots.folded))
+    return fmt::format("a reset to record {} resumes at {}", asked->next, first);
+  if (asked != nullptr) return {};
+  const bool reprocesses = is_new || (snapshots.folded == 0 && !start.resumes_at_copy);
+  const std::int64_t expected = reprocesses ? log_start : snapshots.next;
+  return first == expected ? ""
+                           : fmt::format("a group without an offset resumes at record {}, not {}",
+                                         first, expected);
+}
+
+void RepairLedger::note_run(const Start& start) {
+  Values& values = snapshots.values;
+  for (snapshots.next = start.first.value_or(0); snapshots.next < std::ssize(records);) {
+    const auto& [key, value] = records[static_cast<std::size_t>(snapshots.next++)];
+    const fencing::KeyState before = values.contains(key) ? values.at(key) : fencing::KeyState();
+    const fencing::NewState after = fold_serial(before, value);
+    if (after != before) snapshots.folded = snapshots.next;
+    values.erase(key);
+    if (after) values[key] = *after;
+  }
+  snapshots.written = values;
+  snapshots.input = input;
+  snapshots.label = label;
+  offsets[group] = {snapshots.next, snapshots, snapshot_topic};
+}
+
+}  // namespace fencepost::simulation

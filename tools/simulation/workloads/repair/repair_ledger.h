@@ -1,0 +1,62 @@
+// What the snapshots and the groups must hold after an operator's repairs, and the judge of each
+// start. It counts input records by serial numbers, which survive a move, and reads no header.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "fencing/events.h"
+#include "fencing/fold.h"
+
+namespace fencepost::simulation {
+
+// A value is an operation and a serial number: "+7" is appended, "-7" removes, and ".7" is ignored.
+fencing::NewState fold_serial(fencing::KeyState state, std::string_view value);
+
+struct RepairLedger {
+  using Values = std::map<std::string, std::string>;
+  struct Snapshots {
+    Values values = {};
+    Values written = {};      // `values` before keys were lost
+    std::int64_t next = 0;    // the first record that they lack
+    std::int64_t folded = 0;  // after the last record with an effect
+    int input = 0;            // the number of the input topic
+    int label = 0;            // the last one of state.adopt that was used
+  };
+  struct Offset {
+    std::int64_t next = 0;
+    std::optional<Snapshots> committed_with = {};  // nothing after a reset
+    int snapshot_topic = 0;
+  };
+  // What one process did.
+  struct Start {
+    bool resumes_at_copy = false;                 // by on_missing_offset
+    std::optional<std::int64_t> first = {};       // the first record that its fold got
+    std::optional<std::int64_t> skipped_to = {};  // by its warning
+    bool has_adopted = false;
+  };
+
+  // Null if the group has none.
+  [[nodiscard]] const Offset* offset() const;
+  [[nodiscard]] bool justifies_stop(fencing::EventCause cause) const;
+  // For a process that has reached the end of the input. Returns the violation, or is empty.
+  [[nodiscard]] std::string judge(const Start& start) const;
+  // Folds the input as that process must have done.
+  void note_run(const Start& start);
+
+  bool is_sink = false;
+  std::vector<std::pair<std::string, std::string>> records = {};
+  std::int64_t log_start = 0;
+  Snapshots snapshots = {};
+  std::map<int, Offset> offsets = {};  // by group
+  // The numbers of what the next process uses.
+  int group = 0;
+  int input = 0;
+  int snapshot_topic = 0;
+  int label = 0;
+  bool has_lost_key = false;  // ever
+};
+
+}  // namespace fencepost::simulation

@@ -1,0 +1,253 @@
+// The operator. At a refusal it does what fencing/RUNBOOK.md says, and leaves the label in place.
+#include "tools/simulation/workloads/repair/repair_run.h"
+
+#include <algorithm>
+#include <array>
+
+#include "tools/simulation/host/hosted_processor.h"
+#include "tools/simulation/search/dice.h"
+#include "tools/simulation/workloads/deployment/operator_tools.h"
+#include "tools/simulation/workloads/repair/repair_ledger.h"
+
+namespace fencepost::simulation {
+
+namespace {
+
+class RepairRun {
+ public:
+  RepairRun(const RepairPlan& plan, const SimulationOptions& options)
+      : plan_(plan), context_{plan.plan, options}, ledger_{plan.is_sink} {}
+
+  Findings play() {
+    context_.trace("repairs: " + describe_world(plan_.plan));
+    carry_out({-1, RepairKind::run});
+    carry_out({-1, RepairKind::take_backup});
+    for (const RepairStep& step : plan_.steps) carry_out(step);
+    carry_out({0, RepairKind::run});
+    return context_.supervisor.finish();
+  }
+
+ private:
+  using Cause = fencing::EventCause;
+  using Records = std::vector<protocol::NewRecord>;
+
+  [[nodiscard]] std::string group() const { return fmt::format("g{}", ledger_.group); }
+  [[nodiscard]] int end() const { return static_cast<int>(ledger_.records.size()); }
+
+  void carry_out(const RepairStep& step) {
+    if (context_.findings.is_over) return;
+    context_.trace(fmt::format("step {}: {}", step.number, name_of(step.kind)));
+    Dice dice(plan_.plan.seed, fmt::format("repair {}", step.number));
+    const auto next = static_cast<int>(ledger_.snapshots.next);
+    switch (step.kind) {
+      case RepairKind::run:
+        feed(dice);
+        return run(dice);
+      case RepairKind::reset_group:
+        feed(dice);
+        return reset(dice.pick(std::array{0, next - 1, next, end(), dice.between(0, end())}));
+      case RepairKind::delete_group:
+        ledger_.offsets.clear();
+        return delete_groups_by_hand(context_);
+      case RepairKind::rename_group:
+        ledger_.group = (ledger_.group + dice.between(1, 2)) % 3;
+        return;
+      case RepairKind::take_backup:
+        backup_ = {ledger_.snapshots, read_snapshots()};
+        return;
+      case RepairKind::restore_backup:
+        delete_topic_by_hand(context_, snapshots_);
+        ledger_.snapshots = backup_.first;
+        return create_snapshots(snapshots_, backup_.second);
+      case RepairKind::move_snapshots:
+        return create_snapshots(fmt::format("state{}", step.number), read_snapshots());
+      case RepairKind::move_input:
+        return move_input();
+      case RepairKind::lose_key:
+        return lose_key(dice);
+      case RepairKind::trim_input:
+        feed(dice);
+        ledger_.log_start = std::max<std::int64_t>(ledger_.log_start, next + dice.between(-1, 1));
+        return delete_records_by_hand(context_, {input_, 0}, ledger_.log_start - base_);
+    }
+  }
+
+  void feed(Dice& dice) {
+    const int first = end();
+    for (int count = dice.between(1, 3); count > 0; --count) {
+      const char operation = plan_.is_sink ? '.' : dice.pick(std::string_view("++-.."));
+      ledger_.records.emplace_back(dice.one_in(2) ? "a" : "b",
+                                   fmt::format("{}{}", operation, end()));
+    }
+    write_input(first);
+  }
+
+  void write_input(std::int64_t first) {
+    Records records;
+    for (auto it = ledger_.records.begin() + first; it != ledger_.records.end(); ++it)
+      records.push_back({protocol::no_timestamp, SharedBytes::copy_of(it->first),
+                         SharedBytes::copy_of(it->second)});
+    produce_by_hand(context_, {input_, 0}, records);
+  }
+
+  // Like Kafka's tool, it stays within the log.
+  void reset(std::int64_t serial) {
+    serial = std::max(serial, ledger_.log_start);
+    ledger_.offsets[ledger_.group] = {serial};
+    set_offset_by_hand(context_, group(), {input_, 0}, serial - base_);
+  }
+
+  [[nodiscard]] Records read_snapshots() const {
+    LogHistory log({snapshots_, 0});
+    while (log.update(context_.cluster)) continue;
+    Records records;
+    for (const LogHistory::Entry& entry : log.entries())
+      if (entry.fate == LogHistory::Fate::committed)
+        records.push_back(
+            {protocol::no_timestamp, entry.record.key, entry.record.value, entry.record.headers});
+    return records;
+  }
+
+  void create_snapshots(std::string name, const Records& records) {
+    snapshots_ = std::move(name);
+    ++ledger_.snapshot_topic;
+    create_topic_by_hand(context_, {snapshots_, 1, 1, context_.script.cluster.topics[1].config});
+    produce_by_hand(context_, {snapshots_, 0}, records);
+  }
+
+  // Every other topic lacks the first record, so that the offsets differ.
+  void move_input() {
+    input_ = fmt::format("in{}", ++ledger_.input);
+    ledger_.log_start = base_ = ledger_.input % 2;
+    ledger_.offsets.clear();
+    create_topic_by_hand(context_, {input_, 1, 1});
+    write_input(base_);
+  }
+
+  void lose_key(Dice& dice) {
+    const std::string key = dice.one_in(2) ? "a" : "b";
+    if (ledger_.snapshots.values.erase(key) == 0) return;
+    ledger_.has_lost_key = true;
+    produce_by_hand(context_, {snapshots_, 0},
+                    {{protocol::no_timestamp, SharedBytes::copy_of(key), std::nullopt}});
+  }
+
+  // Only the operator can translate an offset into another topic, and so knows what is missing.
+  void reset_to_snapshots() {
+    if (ledger_.snapshots.input != ledger_.input)
+      ledger_.snapshots.next = std::max(ledger_.snapshots.next, ledger_.log_start);
+    reset(ledger_.snapshots.next);
+  }
+
+  void run(Dice& dice) {
+    Findings& findings = context_.findings;
+    if (ledger_.snapshots.input != ledger_.input && ledger_.offset() != nullptr &&
+        !ledger_.offset()->committed_with)
+      reset_to_snapshots();
+    bool resumes_at_copy = dice.one_in(3);
+    for (int attempt = 0; attempt < 6; ++attempt) {
+      RepairLedger::Start start{resumes_at_copy};
+      const fencing::ProcessorEvent stop = run_process(start, dice.one_in(4));
+      if (stop.cause == Cause::none) return judge_run(start);
+      context_.trace("the Processor stops: " + to_string(stop));
+      if (!ledger_.justifies_stop(stop.cause) || start.first)
+        return findings.violate("the Processor stops late or without cause: " + to_string(stop));
+      findings.reach("repair: deleted input reported", stop.cause == Cause::offset_out_of_range);
+      findings.reach("repair: a lost key reported", stop.cause == Cause::checksum_mismatch);
+      findings.reach("repair: an adoption refused", stop.cause == Cause::adopted_state);
+      if (stop.cause == Cause::offset_out_of_range) findings.is_over = true;
+      if (findings.is_over) return;
+      if (stop.cause == Cause::missing_offset) {
+        resumes_at_copy = true;
+        continue;
+      }
+      if (ledger_.offset() == nullptr || stop.cause == Cause::adopted_state) reset_to_snapshots();
+      ++ledger_.label;
+    }
+    findings.violate("the runbook's remedies do not get the Processor to run");
+  }
+
+  fencing::ProcessorSettings settings_for(RepairLedger::Start& start) {
+    fencing::ProcessorOptions options =
+        processor_options(plan_.plan, context_.around, worker_name(0));
+    options.input = input_;
+    options.snapshots = snapshots_;
+    options.settings.push_back("group.id=" + group());
+    if (ledger_.label > 0)
+      options.settings.push_back(fmt::format("state.adopt=label-{}", ledger_.label));
+    if (start.resumes_at_copy) options.safety.on_missing_offset = fencing::OffsetReset::earliest;
+    options.log = [this](fencing::LogLevel, const std::string& line) { context_.trace(line); };
+    const fencing::Fold fold = [this, &start](fencing::KeyState state,
+                                              const fencing::InputRecord& record) {
+      if (!start.first) start.first = base_ + record.offset;
+      return fold_serial(state, record.value.value_or(""));
+    };
+    fencing::ProcessorSettings settings = resolve_settings(options, fold).value();
+    settings.processor.task.on_event = [this, &start](const fencing::ProcessorEvent& event) {
+      if (event.cause == Cause::offset_ahead) start.skipped_to = base_ + event.offset;
+      start.has_adopted |= event.cause == Cause::adopted_state;
+    };
+    return settings;
+  }
+
+  [[nodiscard]] bool has_committed_all() const {
+    for (const minibroker::GroupState& state : context_.cluster.groups())
+      for (const minibroker::CommittedOffset& offset : state.offsets)
+        if (state.group_id == group() && offset.topic == input_ && !offset.is_pending)
+          return base_ + offset.offset == end();
+    return false;
+  }
+
+  // Returns its stop cause, which is none if it has reached the end of the input.
+  fencing::ProcessorEvent run_process(RepairLedger::Start& start, bool crashes) {
+    HostedProcessor process(context_.world, settings_for(start));
+    Supervisor& supervisor = context_.supervisor;
+    if (!supervisor.run_until([&] { return process.has_ended() || has_committed_all(); },
+                              std::chrono::minutes(1)))
+      context_.findings.violate("the Processor neither stops nor folds its input");
+    if (process.has_ended()) return process.processor().stop_cause();
+    crashes ? process.kill() : process.stop();
+    context_.world.advance(crashes ? 2 * group_session_timeout : std::chrono::seconds(1));
+    return {};
+  }
+
+  void judge_run(const RepairLedger::Start& start) {
+    Findings& findings = context_.findings;
+    if (const std::string wrong = ledger_.judge(start); !wrong.empty())
+      return findings.violate(wrong);
+    const RepairLedger::Offset* const asked = ledger_.offset();
+    const bool repeats = start.first < ledger_.snapshots.next;
+    findings.reach("repair: skipped records named", start.skipped_to.has_value());
+    findings.reach("repair: a rewind followed", repeats && asked != nullptr);
+    findings.reach("repair: a sink filled again", repeats && asked == nullptr);
+    findings.reach("repair: a backup caught up", asked != nullptr && start.first < asked->next);
+    findings.reach("repair: moved state adopted",
+                   start.has_adopted && ledger_.snapshots.input != ledger_.input);
+    ledger_.note_run(start);
+    RepairLedger::Values table;
+    for (const protocol::NewRecord& record : read_snapshots()) {
+      const std::string key(record.key.value().text());
+      table.erase(key);
+      if (record.value) table[key] = record.value->text();
+    }
+    if (ledger_.snapshots.values.empty()) table.erase(std::string(fencing::position_key));
+    if (table != ledger_.snapshots.values)
+      findings.violate("a reader of the snapshot topic does not get the state of the fold");
+  }
+
+  const RepairPlan& plan_;
+  Context context_;
+  RepairLedger ledger_;
+  std::string input_ = input_topic;
+  std::int64_t base_ = 0;  // the serial number at its offset 0
+  std::string snapshots_ = snapshot_topic;
+  std::pair<RepairLedger::Snapshots, Records> backup_{ledger_.snapshots, Records()};
+};
+
+}  // namespace
+
+Findings run_repairs(const RepairPlan& plan, const SimulationOptions& options) {
+  return RepairRun(plan, options).play();
+}
+
+}  // namespace fencepost::simulation
