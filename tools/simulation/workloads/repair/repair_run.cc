@@ -24,6 +24,9 @@ class RepairRun {
     carry_out({-1, RepairKind::take_backup});
     for (const RepairStep& step : plan_.steps) carry_out(step);
     carry_out({0, RepairKind::run});
+    // Whatever has happened, a rewind to the start counts nothing twice.
+    if (!context_.findings.is_over) reset(0);
+    carry_out({-2, RepairKind::run});
     return context_.supervisor.finish();
   }
 
@@ -74,8 +77,10 @@ class RepairRun {
 
   void feed(Dice& dice) {
     const int first = end();
+    // A new snapshot would correct the positions that a repair has left.
+    const bool is_quiet = plan_.is_sink || (first > 0 && dice.one_in(ledger_.input > 0 ? 2 : 4));
     for (int count = dice.between(1, 3); count > 0; --count) {
-      const char operation = plan_.is_sink ? '.' : dice.pick(std::string_view("++-.."));
+      const char operation = is_quiet ? '.' : dice.pick(std::string_view("++-.."));
       ledger_.records.emplace_back(dice.one_in(2) ? "a" : "b",
                                    fmt::format("{}{}", operation, end()));
     }
@@ -97,14 +102,20 @@ class RepairRun {
     set_offset_by_hand(context_, group(), {input_, 0}, serial - base_);
   }
 
+  // With compaction, as the cleaner leaves them in the end.
   [[nodiscard]] Records read_snapshots() const {
     LogHistory log({snapshots_, 0});
     while (log.update(context_.cluster)) continue;
     Records records;
-    for (const LogHistory::Entry& entry : log.entries())
-      if (entry.fate == LogHistory::Fate::committed)
-        records.push_back(
-            {protocol::no_timestamp, entry.record.key, entry.record.value, entry.record.headers});
+    for (const LogHistory::Entry& entry : log.entries()) {
+      if (entry.fate != LogHistory::Fate::committed) continue;
+      const protocol::Record& record = entry.record;
+      if (plan_.plan.compacts)
+        std::erase_if(records,
+                      [&](const protocol::NewRecord& older) { return older.key == record.key; });
+      if (record.value || !plan_.plan.compacts)
+        records.push_back({protocol::no_timestamp, record.key, record.value, record.headers});
+    }
     return records;
   }
 
