@@ -49,7 +49,8 @@ void FailedBatch::note_seek(const TopicPartition& id) {
 void FailedBatch::clear() {
   mark_.reset();
   stale_output_before_ = 0;
-  delivered_at_rewind_.reset();
+  delivered_before_ = assignment_.delivered_count();
+  may_hold_copies_ = false;
 }
 
 std::optional<Checkpoint::Position> FailedBatch::resume_position(const TopicPartition& id) const {
@@ -85,8 +86,10 @@ void FailedBatch::rewind() {
   }
   const Mark mark = *std::exchange(mark_, std::nullopt);
   if (!assignment_.forget_orphaned() && first.empty()) return;
-  if (mark.may_be_collected && mark.sought.empty())
-    delivered_at_rewind_ = assignment_.delivered_count();
+  if (mark.may_be_collected && mark.sought.empty()) {
+    delivered_before_ = assignment_.delivered_count();
+    may_hold_copies_ = true;
+  }
   // A loop that seeks after each abort would meet the same refusal for ever.
   if (mark.may_be_held && (!has_refused_ || mark.sought.empty()))
     stale_output_before_ = UINT64_MAX;
@@ -108,6 +111,23 @@ void FailedBatch::warn_of_claim() {
                           WarningCause::transaction);
 }
 
+// A loop that retries a batch makes the same calls as one that has collected each copy of it.
+// Refusing both would keep the first from getting past a bad record, so the output has to tell.
+bool FailedBatch::has_collected_copies(std::uint64_t output_count) {
+  const std::uint64_t delivered = assignment_.delivered_count();
+  const std::uint64_t polled = delivered - std::exchange(delivered_before_, delivered);
+  const auto fan_out = [output_count](std::uint64_t input_count) {
+    return static_cast<double>(output_count) / static_cast<double>(input_count);
+  };
+  if (std::exchange(may_hold_copies_, false)) {
+    const std::uint64_t covered = std::min(polled, uncommitted_span(assignment_));
+    return covered == 0 || fan_out(covered) > fan_out_max_;
+  }
+  if (polled > 0 && stale_output_before_ < assignment_.last_poll())
+    fan_out_max_ = std::max(fan_out_max_, fan_out(polled));
+  return false;
+}
+
 Failure FailedBatch::settle(std::uint64_t first_output, std::uint64_t output_count) {
   const bool has_output = first_output != 0;
   if (mark_ && has_output && mark_->sought.empty()) {
@@ -115,14 +135,10 @@ Failure FailedBatch::settle(std::uint64_t first_output, std::uint64_t output_cou
     mark_.reset();
   }
   rewind();
-  if (has_output) {
-    // A loop that retries a batch makes the same calls as one that has collected each copy of it.
-    // Refusing both would keep the first from ever getting past a bad record.
-    const std::optional<std::uint64_t> before = std::exchange(delivered_at_rewind_, std::nullopt);
-    has_refused_ = std::min(first_output, assignment_.last_poll()) < stale_output_before_ ||
-                   (before && output_count > std::min(assignment_.delivered_count() - *before,
-                                                      uncommitted_span(assignment_)));
-  }
+  const bool has_copies = has_collected_copies(output_count);
+  if (has_output)
+    has_refused_ =
+        has_copies || std::min(first_output, assignment_.last_poll()) < stale_output_before_;
   if (has_output && has_refused_)
     return Problem{Scope::transaction, Cause::aborted,
                    "an earlier abort() made the consumer repeat records whose output may be in "

@@ -53,6 +53,7 @@ class FailedBatch {
     bool has_transaction = false;   // one has begun since
   };
 
+  bool has_collected_copies(std::uint64_t output_count);
   void warn_of_claim();
   void keep_seek(Assignment::Partition& partition);
 
@@ -62,7 +63,9 @@ class FailedBatch {
   std::uint64_t marked_abort_ = 0;
   std::uint64_t missed_abort_ = 0;
   std::uint64_t stale_output_before_ = 0;  // earlier output may be for records that were rewound
-  std::optional<std::uint64_t> delivered_at_rewind_;  // of records that may be collected
+  std::uint64_t delivered_before_ = 0;     // the last commit or rewind
+  double fan_out_max_ = 1;  // output records for each polled one, in earlier transactions
+  bool may_hold_copies_ = false;
   bool has_refused_ = false;  // the last transaction with output, for that reason
 };
 

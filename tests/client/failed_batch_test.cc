@@ -188,6 +188,24 @@ TEST_CASE_METHOD(FailureScene, "An idle second consumer does not block a retried
   });
 }
 
+TEST_CASE_METHOD(FailureScene, "A retried batch may have as much output as earlier ones",
+                 "[failed batch]") {
+  play([&] {
+    write(numbers_below(4));
+    LoopInstance it(loop_options());
+    Consumer other(loop_options({"group.id=other"}));
+    must(it.producer.init(other));
+    must(it.consumer.assign({one_0}));
+    for (const bool fails_at_first : {false, true}) {
+      if (fails_at_first) it.poll(), must(it.abort());
+      it.open();
+      must(it.send());
+      must(it.producer.commit());
+    }
+    CHECK(group_offset() == 4);
+  });
+}
+
 TEST_CASE_METHOD(FailureScene, "A loop that keeps aborting follows a reset of its group",
                  "[failed batch]") {
   const bool fails_in_transaction = GENERATE(false, true);
