@@ -211,12 +211,18 @@ class TakeoverJudge {
         verdict_.is_input_recreated ||
         (facts_.newest_source &&
          is_recreated(facts_.newest_source->topic_id, facts_.topic_ids.input));
-    if (is_of_other_flush() &&
-        (is_other_input || ends_within_flush_ || (!has_copy_ && !facts_.newest_source))) {
+    // Once compaction has run, a deleted key can look just like the loss of the last flushes.
+    const bool is_original = !committed_ids_.snapshots.is_zero() && !are_snapshots_replaced();
+    const bool may_be_edited = is_original && stored_ < facts_.offset;
+    if (is_of_other_flush() && (may_be_edited || is_other_input || ends_within_flush_ ||
+                                (!has_copy_ && !facts_.newest_source))) {
       verdict_.start = Start::never;
-      verdict_.reason = "state.adopt cannot tell where the input resumes: " + both_offsets() +
-                        ". The group's offset was committed for another state; reset it to the "
-                        "first record that these snapshots lack";
+      verdict_.reason =
+          "state.adopt cannot tell where the input resumes: " + both_offsets() +
+          ". The group's offset was committed for another state; " +
+          (ends_within_flush_ ? "restore the snapshots only up to their last whole transaction"
+                              : "reset it to the first record that these snapshots lack, or to its "
+                                "current value to keep the state as it is");
     } else if (is_other_input) {
       // The leader epochs of a mirrored topic are unrelated to those of the original.
       verdict_.position = InputPosition(facts_.offset.offset);

@@ -115,7 +115,7 @@ std::vector<RuleRow> rule_rows() {
       {20, new_label, verified, at_position, 20, none},
       {20, new_label | lost_key, adopted, at_position, 20, adopted_state},
       {50, new_label | lost_key | newer_flush, adopted, at_position, 50, offset_ahead},
-      {50, new_label | newer_flush, adopted, at_position, 20, adopted_state},
+      {50, new_label | newer_flush, adopted, never, 20, adopted_state},
       {50, new_label | backup, adopted, at_position, 20, adopted_state},
       {50, new_label | backup | lost_key, adopted, at_position, 20, adopted_state},
       {50, new_label | backup | no_copy, adopted, at_position, 15, adopted_state},
