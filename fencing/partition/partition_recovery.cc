@@ -195,43 +195,37 @@ Result<void> PartitionRecovery::check_deployment(const TakenOver& taken) const {
   return {};
 }
 
-// Nothing if partition 0 has no copy or cannot be read now. Its own takeover then has to refuse.
-asio::awaitable<std::optional<CommittedState>> PartitionRecovery::read_first_copy(
-    const TakenOver& taken) {
+// Returns 0 if the snapshots do not tell, or if the group's offset does.
+client::Task<std::int32_t> PartitionRecovery::find_earlier_count(const TakenOver& taken) {
+  const TakeoverVerdict& verdict = taken.verdict;
+  if (verdict.witness && verdict.start != TakeoverVerdict::Start::again)
+    co_return verdict.uses_copy ? verdict.witness->input_partitions : 0;
+  if (taken.recovery.newest_source ||
+      options_.owner.safety.on_added_partitions != AddedPartitions::refuse)
+    co_return 0;
   RecoveryOptions reading;
-  reading.bound = RecoveryBound::last_stable_offset;
   reading.stall_timeout = diagnosis_time;
   reading.fetch_bytes_max =
       std::min(options_.fetcher.partition_bytes_max, options_.fetcher.response_bytes_max);
   reading.should_stop = is_stopping_;
-  reading.on_record_view = [](const protocol::Record&) {};
-  const TopicPartition first{options_.owner.snapshots.topic, 0};
-  const Result<Recovery> read = co_await recover_snapshots(services_.cluster, first, reading);
-  const std::optional<PositionCopy> copy =
-      PositionCopy::parse(read && read->records_read > 0 ? read->position_copy : "");
-  if (!copy || is_recreated(parse_offset_metadata(copy->metadata).input, taken.topic_ids.input))
-    co_return std::nullopt;
-  co_return parse_committed_state(copy->metadata);
+  co_return co_await services_.earlier_count.find(services_.cluster, options_.owner.snapshots,
+                                                  taken.topic_ids.input, reading);
 }
 
 // The TopicWatch finds the earlier count in the group's offsets, unless they were reset or deleted.
 // A topology finds it in its record.
 client::Task<void> PartitionRecovery::check_partitions(const TakenOver& taken) {
   const PartitionOwnerOptions& owner = options_.owner;
-  const TakeoverVerdict& verdict = taken.verdict;
-  if (options_.deployment || verdict.start == TakeoverVerdict::Start::again)
-    co_return Result<void>();
-  std::optional<CommittedState> copy = verdict.uses_copy ? verdict.witness : std::nullopt;
-  // An added partition has no copy, and must not fold the keys that have moved to it.
-  if (!verdict.witness && owner.input.partition > 0 &&
-      owner.safety.on_added_partitions == AddedPartitions::refuse)
-    copy = co_await read_first_copy(taken);
-  const std::int32_t count = services_.topics.input_partitions();
-  if (!copy || copy->input_partitions >= count) co_return Result<void>();
+  if (options_.deployment) co_return Result<void>();
+  const Result<std::int32_t> before = co_await find_earlier_count(taken);
+  if (!before) co_return before.error();
+  // The TopicWatch has no count yet if its lookup has failed.
+  const std::int32_t count = std::max(services_.topics.input_partitions(),
+                                      services_.cluster.partition_count(owner.input.topic));
+  if (*before == 0 || *before >= count) co_return Result<void>();
   ProcessorEvent event{EventCause::added_partitions,
-                       "topic " + owner.input.topic + " had " +
-                           std::to_string(copy->input_partitions) + " of its " +
-                           std::to_string(count) +
+                       "topic " + owner.input.topic + " had " + std::to_string(*before) +
+                           " of its " + std::to_string(count) +
                            " partitions at the last commit, so keys move away from their state"};
   if (owner.safety.on_added_partitions == AddedPartitions::warn) {
     reporter_.warn(event);

@@ -45,7 +45,7 @@ class PartitionRecovery {
   Result<void> adopt_headerless(const TakenOver& taken);
   [[nodiscard]] Result<void> check_deployment(const TakenOver& taken) const;
   client::Task<void> check_partitions(const TakenOver& taken);
-  asio::awaitable<std::optional<CommittedState>> read_first_copy(const TakenOver& taken);
+  client::Task<std::int32_t> find_earlier_count(const TakenOver& taken);
   // Returns whether the group's offset lacks them.
   bool set_labels(const TakenOver& taken);
 

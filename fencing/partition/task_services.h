@@ -6,6 +6,7 @@
 
 #include "client/consumer/fetcher.h"
 #include "fencing/health/partition_reporter.h"
+#include "fencing/partition/count_search.h"
 #include "fencing/partition/deployment_watch.h"
 #include "fencing/partition/downstream_watch.h"
 #include "fencing/partition/topic_watch.h"
@@ -56,6 +57,7 @@ struct TaskServices : ReportServices {
   client::Fetcher fetcher;
   client::Fetcher refetcher;  // for waiting records that were left in the log
   TopicWatch topics;
+  CountSearch earlier_count;
   DownstreamWatch downstream;
   DeploymentWatch deployment;
   ProcessorCounters& counters;

@@ -10,7 +10,8 @@ namespace fencepost::fencing {
 namespace {
 
 struct ExpiryWorld : ProcessorWorld {
-  ExpiryWorld() : ProcessorWorld(with_cleaner()) {
+  explicit ExpiryWorld(minibroker::ClusterSettings chosen = with_cleaner())
+      : ProcessorWorld(std::move(chosen)) {
     options.safety.on_missing_offset = OffsetReset::earliest;
     // "." has no effect at all.
     context_fold = [](KeyState state, const InputRecord& record, Context& context) {
@@ -272,6 +273,28 @@ TEST_CASE("A start at the end skips nothing while the only other broker is unrea
   REQUIRE(world.host->counters().takeovers == 0);
   world.wait(3);
   CHECK(world.written() == Texts{"a=1"});
+}
+
+TEST_CASE("No partition folds a moved key while the one with state still recovers",
+          "[processor][position]") {
+  minibroker::ClusterSettings settings = ProcessorWorld::settings("compact", 3);
+  settings.topics[0] = {"in", 2};
+  ExpiryWorld world(settings);
+  world.options.safety = {.on_added_partitions = AddedPartitions::refuse};
+  world.produce({"a=1"}, "in", 1);
+  world.produce_and_process(GENERATE(Texts(), Texts{"b=."}));
+  world.expire_offset();
+  const protocol::CreatePartitionsRequest request{.topics = {{"in", 3, std::nullopt}}};
+  REQUIRE(world.run(world.client.call_any(request)).ok());
+  world.produce({"a=2"}, "in", GENERATE(0, 2));
+  // The recovery of partition 1 waits for this transaction.
+  client::TransactionalProducer other(world.world->io().get_executor(), world.client, {"other"});
+  REQUIRE(world.run(other.init()).ok());
+  REQUIRE(world.run(other.begin()).ok());
+  other.append({"state", 1}, {protocol::no_timestamp, SharedBytes::copy_of("x"), std::nullopt});
+  REQUIRE(world.run(other.flush()).ok());
+  CHECK(world.stop_cause() == EventCause::added_partitions);
+  CHECK(world.output() == Texts{"a=1"});
 }
 
 TEST_CASE("An unchanged position is not written again", "[processor][position]") {
