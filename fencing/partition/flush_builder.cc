@@ -73,6 +73,7 @@ asio::awaitable<void> FlushBuilder::log_skipped_steps() {
 }
 
 CommittedState FlushBuilder::add_state(Checkpoint& checkpoint, ByteArena& arena, CopyNeed need) {
+  carrier_key_.reset();
   checkpoint.packed_snapshots = steps_.snapshots(arena);
   CommittedState committed{
       .digest = state_.table.digest(),
@@ -111,6 +112,23 @@ std::string FlushBuilder::copy_of(InputPosition position, CommittedState committ
       .text();
 }
 
+bool FlushBuilder::drop_refused_carrier(const WriteOutcome& outcome) {
+  if (!carrier_key_ || !client::is_too_large(outcome.error_code) || outcome.refused_records.empty())
+    return false;
+  const client::RefusedRecord& refused = outcome.refused_records.front();
+  if (refused.partition != options_.owner.snapshots ||
+      PackedRecord::view(refused.record.key) != carrier_key_)
+    return false;
+  refused_carrier_bytes_ =
+      carrier_key_->size() + PackedRecord::view(refused.record.value).value_or("").size();
+  reporter_.warn({EventCause::flush_failed,
+                  "an unchanged key is too large to carry the copy of the offset, so a tombstone "
+                  "carries it, which compaction can remove; raise max.message.bytes and restart: " +
+                      outcome.text},
+                 static_cast<int>(outcome.error_code));
+  return true;
+}
+
 bool FlushBuilder::has_history(InputPosition position, const CommittedState& committed) const {
   if (committed.digest.keys > 0 || committed.flush_number > state_.flush_number ||
       steps_.has_call())
@@ -137,7 +155,7 @@ bool FlushBuilder::is_copy_due(InputPosition position, const CommittedState& com
 
 // Compaction keeps the last record with a value until a later flush replaces it.
 void FlushBuilder::add_copy(std::vector<PackedRecord>& records, ByteArena& arena,
-                            const std::string& copy) const {
+                            const std::string& copy) {
   const protocol::RecordHeader header{std::string(position_header_name),
                                       SharedBytes::copy_of(copy)};
   protocol::NewRecord record;
@@ -167,11 +185,17 @@ void FlushBuilder::add_copy(std::vector<PackedRecord>& records, ByteArena& arena
 // Other programs decode the values of this topic, so a live key is written again if there is one.
 // `headers` begins with the source.
 void FlushBuilder::add_carrier(std::vector<PackedRecord>& records, ByteArena& arena,
-                               std::vector<protocol::RecordHeader> headers) const {
+                               std::vector<protocol::RecordHeader> headers) {
   const StateTable& table = state_.table;
   StateTable::Slot carrier = table.find(watermark_key);
   if (table.digest().keys == 0) carrier = {.key = position_key, .state = ""};
   if (!carrier.state) carrier = table.find_small();
+  if (table.digest().keys > 0) {
+    if (carrier.key.size() + carrier.state.value_or("").size() < refused_carrier_bytes_)
+      carrier_key_ = carrier.key;
+    else
+      carrier = {.key = takeover_probe_key};
+  }
   if (carrier.timer_ms != StateTable::no_timer)
     headers.push_back(
         {std::string(timer_header_name), SharedBytes::copy_of(std::to_string(carrier.timer_ms))});

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -40,16 +41,18 @@ class FlushBuilder {
   CommittedState add_state(Checkpoint& checkpoint, ByteArena& arena, CopyNeed need);
   // The text of the flush's PositionCopy.
   [[nodiscard]] std::string copy_of(InputPosition position, CommittedState committed) const;
+  // Whether the flush failed because the key that only carried the copy is too large. If so, it
+  // warns, and later flushes use no carrier of that size.
+  bool drop_refused_carrier(const WriteOutcome& outcome);
 
  private:
   [[nodiscard]] bool is_copy_due(InputPosition position, const CommittedState& committed,
                                  CopyNeed need) const;
   // Whether the partition has read anything that a copy would have to cover.
   [[nodiscard]] bool has_history(InputPosition position, const CommittedState& committed) const;
-  void add_copy(std::vector<PackedRecord>& records, ByteArena& arena,
-                const std::string& copy) const;
+  void add_copy(std::vector<PackedRecord>& records, ByteArena& arena, const std::string& copy);
   void add_carrier(std::vector<PackedRecord>& records, ByteArena& arena,
-                   std::vector<protocol::RecordHeader> headers) const;
+                   std::vector<protocol::RecordHeader> headers);
   [[nodiscard]] protocol::RecordHeader unchanged_source() const;
 
   const PartitionTaskOptions& options_;
@@ -59,7 +62,9 @@ class FlushBuilder {
   StepRunner& steps_;
   PartitionJob& job_;
   const LastCommit& last_;
-  std::vector<std::string> logged_skips_;  // so that a retry does not log them again
+  std::vector<std::string> logged_skips_;         // so that a retry does not log them again
+  std::optional<std::string> carrier_key_;        // the live key that the last flush wrote again
+  std::size_t refused_carrier_bytes_ = SIZE_MAX;  // of key and state
 };
 
 }  // namespace fencepost::fencing

@@ -149,6 +149,8 @@ client::Task<NextAction> PartitionFlusher::flush(StateStore& store, bool is_last
                  size, elapsed);
     note_stored(folded, committed, has_snapshots);
     if (is_progress) reporter_.note_progress();
+  } else if (builder_.drop_refused_carrier(outcome)) {
+    co_return co_await flush(store, is_last, asio::awaitable<void>());
   } else if (!is_last && client::is_missing(outcome.error_code)) {
     next = co_await after_denied_partition(outcome, *counts);
   } else if (!is_last || outcome.status == WriteStatus::fenced) {

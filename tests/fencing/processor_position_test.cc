@@ -3,6 +3,7 @@
 #include "protocol/messages/create_partitions.h"
 #include "protocol/messages/delete_groups.h"
 #include "protocol/messages/delete_records.h"
+#include "protocol/messages/incremental_alter_configs.h"
 #include "tests/fencing/processor_world.h"
 
 namespace fencepost::fencing {
@@ -295,6 +296,26 @@ TEST_CASE("No partition folds a moved key while the one with state still recover
   REQUIRE(world.run(other.flush()).ok());
   CHECK(world.stop_cause() == EventCause::added_partitions);
   CHECK(world.output() == Texts{"a=1"});
+}
+
+TEST_CASE("A key that is too large to carry the copy makes no record bad",
+          "[processor][position]") {
+  ExpiryWorld world(ProcessorWorld::settings());
+  world.options.settings.emplace_back("compression.type=none");
+  world.produce_and_process({"a=" + std::string(3'000, 'x')});
+  protocol::IncrementalAlterConfigsRequest request;
+  request.resources.push_back({2, "state", {{"max.message.bytes", 0, "2000"}}});
+  REQUIRE(world.run(world.client.call_any(request)).ok());
+  const bool has_output = GENERATE(false, true);
+  if (GENERATE(false, true)) world.options.flush.offset_interval = milliseconds(100);
+  world.produce_and_process({has_output ? "b=-" : "b=."});
+  CHECK(world.offset() == 2);
+  CHECK(mentions(world.warnings, "too large to carry the copy"));
+  CHECK(world.committed("state", 0).back() == "__fencepost_takeover=null");
+  world.expire_offset();
+  CHECK(world.stop_cause() == EventCause::none);
+  CHECK(world.host.value().counters().records == 0);
+  CHECK(world.output().size() == (has_output ? 2 : 1));
 }
 
 TEST_CASE("An unchanged position is not written again", "[processor][position]") {
