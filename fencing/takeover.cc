@@ -152,11 +152,18 @@ Task<InputPosition> resume_position(client::ClusterClient& cluster,
     if (verdict.start == TakeoverStart::as_new || *start < position) position = *start;
   }
   const bool is_first = verdict.start == TakeoverStart::as_new && !verdict.starts_over;
-  // A first start at offset 0 can have missed nothing.
-  if (verdict.warning && (!is_first || position.offset > 0)) {
+  if (verdict.warning && is_first && position.offset == 0) {
+    // In an empty log, a first start can neither miss nor repeat anything.
+    Result<InputPosition> last = position;
+    if (!end) last = co_await input_boundary(cluster, options, true);
+    if (!last || last->offset == 0) co_return last;
+  }
+  if (verdict.warning) {
     ProcessorEvent event = *verdict.warning;
     if (is_first)
-      event.detail += ", without the records below offset " + std::to_string(position.offset);
+      event.detail += position.offset == 0
+                          ? " at offset 0, with any records that an earlier reset has skipped"
+                          : ", without the records below offset " + std::to_string(position.offset);
     event.topic = options.input.topic;
     event.partition = options.input.partition;
     event.offset = position.offset;

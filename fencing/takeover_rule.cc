@@ -131,6 +131,11 @@ class TakeoverJudge {
     warn(EventCause::offset_ahead, "; the partition follows the group, and skips " +
                                        offset_range(stored_, verdict_.position));
   }
+  void warn_of_repeat() {
+    warn(EventCause::offset_behind, "; resuming at " + std::to_string(facts_.offset.offset) +
+                                        ", because " + offset_range(facts_.offset, stored_) +
+                                        " left no state or output");
+  }
   // The input resumes where the snapshots end, whatever the group has committed since.
   void return_to_snapshots() {
     verdict_.witness = copied_;
@@ -146,7 +151,8 @@ class TakeoverJudge {
            ", of which nothing was folded; the partition starts as a new one");
     else if (facts_.had_owner && facts_.verifies_state)
       warn(EventCause::missing_offset,
-           ", although it has had an owner; the partition starts as a new one");
+           ", although it has had an owner, whose position is unknown; the partition starts as a "
+           "new one");
     return verdict_;
   }
 
@@ -236,9 +242,11 @@ class TakeoverJudge {
     } else {
       follow_offset();
       verdict_.moves_source = is_current_ && stored_ < facts_.offset;
-      if (committed_ && copied_ && verdict_.moves_source && contradicts(committed_) &&
-          copied_->flush_number < committed_->flush_number)
-        warn_of_skip();
+      // Compaction may have removed the newest copy with a corrected key, so this need be no skip.
+      if (verdict_.moves_source)
+        verdict_.reason +=
+            "; the partition follows the group, and assumes that the state includes " +
+            offset_range(stored_, facts_.offset);
     }
     return verdict_;
   }
@@ -248,19 +256,20 @@ class TakeoverJudge {
     const InputPosition& asked = facts_.offset;
     if (is_current_) {
       verdict_.position = asked;
+      // Another group has read on. It may have filled another system, so nothing is left out.
+      if (has_copy_ && asked < stored_) warn_of_repeat();
       return;
     }
     // An outdated commit of a Processor asks for nothing.
     const InputPosition allowed = verdict_.is_offset_behind ? folded_ : asked;
     if (!has_copy_ || (is_reset_ && allowed != stored_)) verdict_.position = allowed;
     verdict_.is_rewound = verdict_.position < stored_;
-    const std::string resuming = "; resuming at " + std::to_string(verdict_.position.offset);
     if (verdict_.position != asked)
-      warn(EventCause::offset_behind,
-           "; the group is behind its snapshots" + resuming + ", so that nothing is counted twice");
+      warn(EventCause::offset_behind, "; the group is behind its snapshots; resuming at " +
+                                          std::to_string(verdict_.position.offset) +
+                                          ", so that nothing is counted twice");
     else if (verdict_.is_rewound)
-      warn(EventCause::offset_behind,
-           resuming + ", because " + offset_range(asked, stored_) + " left no state or output");
+      warn_of_repeat();
     else if (is_reset_ && asked > stored_)
       warn_of_skip();
   }

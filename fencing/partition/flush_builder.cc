@@ -135,7 +135,7 @@ bool FlushBuilder::has_history(InputPosition position, const CommittedState& com
     return true;
   const std::optional<PositionCopy> stored = PositionCopy::parse(state_.position_copy);
   if (committed.flush_number > 0) return stored || position.offset > 0;
-  return stored && stored->offset > 0;
+  return stored ? stored->offset > 0 : state_.had_position_record && position.offset > 0;
 }
 
 bool FlushBuilder::is_copy_due(InputPosition position, const CommittedState& committed,

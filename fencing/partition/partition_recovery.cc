@@ -306,6 +306,8 @@ void PartitionRecovery::adopt(const TakenOver& taken) {
       options_.deployment &&
       (verdict.check == Check::fresh ||
        (verdict.check == Check::verified && verdict.witness && verdict.witness->is_unused));
+  state_.had_position_record =
+      verdict.check == Check::adopted && committed && committed->has_position_record;
   state_.topic_ids = taken.topic_ids;
   if (!taken.is_input_recreated) options_.owner.last_input_id = taken.topic_ids.input;
 }

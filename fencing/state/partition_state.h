@@ -38,6 +38,7 @@ struct PartitionState {
   DeploymentStamp deployment;
   bool has_position_record = false;
   bool is_unused = false;
+  bool had_position_record = false;  // before the adoption of another snapshot topic
   PartitionTime time;
   PartitionTime flushed_time;
   std::int64_t late_records = 0;

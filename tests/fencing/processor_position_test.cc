@@ -318,6 +318,32 @@ TEST_CASE("A key that is too large to carry the copy makes no record bad",
   CHECK(world.output().size() == (has_output ? 2 : 1));
 }
 
+TEST_CASE("A partition without a copy warns before it reads what a reset had skipped",
+          "[processor][position]") {
+  ExpiryWorld world;
+  const int skipped = GENERATE(0, 1);
+  world.produce(skipped > 0 ? Texts{"a=1"} : Texts());
+  REQUIRE(world.run(world.client.find_leader({"in", 0})).ok());
+  world.set_offset(skipped);
+  REQUIRE(world.process().empty());
+  CHECK(world.committed("state", 0).empty());
+  world.expire_offset();
+  REQUIRE(world.process().empty());
+  CHECK(mentions(world.warnings, "starts as a new one at offset 0") == (skipped > 0));
+}
+
+TEST_CASE("A sink stores its position again in an adopted snapshot topic",
+          "[processor][position]") {
+  ExpiryWorld world;
+  world.produce_and_process({"a=.", "a=."});
+  world.recreate("state");
+  world.options.settings.emplace_back("state.adopt=moved");
+  REQUIRE(world.process().empty());
+  world.expire_offset();
+  world.produce_and_process({"a=."});
+  CHECK(world.host.value().counters().records == 1);
+}
+
 TEST_CASE("An unchanged position is not written again", "[processor][position]") {
   ProcessorWorld world;
   world.produce_and_process({"a=1"});

@@ -76,6 +76,8 @@ std::vector<RuleRow> rule_rows() {
   return {
       {20, 0, verified, at_position, 20, none},
       {25, 0, verified, at_position, 25, none},
+      {17, 0, verified, at_position, 17, offset_behind},
+      {10, stateless, verified, at_position, 10, offset_behind},
       {20, no_copy, verified, at_position, 20, none},
       {10, older_flush, verified, at_position, 20, offset_behind},
       {20, older_flush, verified, at_position, 20, none},
@@ -114,7 +116,7 @@ std::vector<RuleRow> rule_rows() {
       {50, new_label | backup | half_flush, adopted, never, 25, adopted_state},
       {20, new_label, verified, at_position, 20, none},
       {20, new_label | lost_key, adopted, at_position, 20, adopted_state},
-      {50, new_label | lost_key | newer_flush, adopted, at_position, 50, offset_ahead},
+      {50, new_label | lost_key | newer_flush, adopted, at_position, 50, adopted_state},
       {50, new_label | newer_flush, adopted, never, 20, adopted_state},
       {50, new_label | backup, adopted, at_position, 20, adopted_state},
       {50, new_label | backup | lost_key, adopted, at_position, 20, adopted_state},
