@@ -46,6 +46,7 @@ class TakeoverJudge {
     const bool is_refused =
         !has_offset() && facts_.has_snapshots && facts_.on_missing_offset == OffsetReset::refuse;
     if (contradicts(verdict_.witness) && !is_refused) return report_mismatch();
+    if (may_be_outdated() && !is_refused) return report_stray_tombstone();
     if (verdict_.witness && facts_.state && !is_refused)
       verdict_.check = Check::verified;
     else
@@ -93,6 +94,10 @@ class TakeoverJudge {
   [[nodiscard]] bool contradicts(const std::optional<CommittedState>& stored) const {
     return stored && facts_.state && stored->digest != state_.digest &&
            stored->digest != with_position_record(state_.digest);
+  }
+  // Compaction removes the newest copy with a deleted key, and the rest may match an older copy.
+  [[nodiscard]] bool may_be_outdated() const {
+    return verdict_.uses_copy && state_.has_stray_tombstone && !contradicts(copied_);
   }
   // A stage that has stored only watermarks may get another input.
   [[nodiscard]] bool is_new() const {
@@ -173,6 +178,12 @@ class TakeoverJudge {
                            "; snapshots were lost, or written by another program");
   }
 
+  TakeoverVerdict report_stray_tombstone() {
+    return report_loss(Check::mismatch, EventCause::checksum_mismatch,
+                       "another program has deleted a key in " + to_string(facts_.snapshots) +
+                           ", and compaction may have removed the newest checksum with it");
+  }
+
   TakeoverVerdict report_replaced_topic() {
     const std::string damage =
         contradicts(copied_) ? ", and the snapshots do not match their own checksum" : "";
@@ -195,7 +206,7 @@ class TakeoverJudge {
     if (are_snapshots_replaced()) changes.emplace_back("the snapshots are in another topic");
     if (contradicts(verdict_.witness))
       changes.push_back("its checksum differs: " + both_checksums());
-    if (!verdict_.witness && state_.has_headerless)
+    if (may_be_outdated() || (!verdict_.witness && state_.has_headerless))
       changes.emplace_back("another program has written snapshots");
     return join(changes, "; ");
   }

@@ -17,11 +17,12 @@ namespace fencepost::fencing {
 // The state that a Processor has built from the snapshots.
 struct RestoredState {
   StateDigest digest = {};
-  std::int64_t flush_number = 0;   // the highest in the snapshots
-  std::int64_t reserved_keys = 0;  // how many keys of a digest may be the Processor's own
-  bool has_headerless = false;     // a value lacks the source header
-  bool ends_in_format_1 = false;   // the newest values name their source only inside
-  bool is_kept = false;            // only the snapshots since an earlier takeover were read
+  std::int64_t flush_number = 0;     // the highest in the snapshots
+  std::int64_t reserved_keys = 0;    // how many keys of a digest may be the Processor's own
+  bool has_headerless = false;       // a value lacks the source header
+  bool ends_in_format_1 = false;     // the newest values name their source only inside
+  bool is_kept = false;              // only the snapshots since an earlier takeover were read
+  bool has_stray_tombstone = false;  // one without the source header follows the newest copy
 };
 
 struct TakeoverFacts {

@@ -45,10 +45,13 @@ PartitionRecovery::PartitionRecovery(PartitionTaskOptions& options, TaskServices
   recovery.on_record = nullptr;
   recovery.on_record_view = [this](const protocol::Record& snapshot) {
     state_.table.queue_restore(snapshot);
-    // A recovery that continues after an interruption does not read the copy again.
-    for (const protocol::RecordHeader& header : snapshot.headers)
-      if (header.key == position_header_name && header.value)
-        state_.position_copy = header.value->text();
+    has_stray_tombstone_ |= !snapshot.value && !has_source(snapshot);
+    for (const protocol::RecordHeader& header : snapshot.headers) {
+      if (header.key != position_header_name || !header.value) continue;
+      // A recovery that continues after an interruption does not read the copy again.
+      state_.position_copy = header.value->text();
+      has_stray_tombstone_ = false;
+    }
     if (is_position_record(snapshot))
       state_.has_position_record = snapshot.value.has_value();
     else
@@ -64,6 +67,7 @@ void PartitionRecovery::begin() {
 
 const PartitionOwnerOptions& PartitionRecovery::prepare() {
   read_.reset();
+  has_stray_tombstone_ = false;
   is_incremental_ = state_.log_offset >= 0 && state_.table.size() > 0;
   if (!is_incremental_) {
     state_.table.clear();
@@ -128,6 +132,7 @@ RestoredState PartitionRecovery::finish_restore() {
       .has_headerless = table.has_headerless(),
       .ends_in_format_1 = options_.source_in_value && table.ends_headerless(),
       .is_kept = is_incremental_,
+      .has_stray_tombstone = has_stray_tombstone_,
   };
 }
 
@@ -330,6 +335,10 @@ void PartitionRecovery::report(const TakenOver& taken) {
   std::string line = "taken over at offset " + std::to_string(taken.position.offset) + " with " +
                      std::to_string(state_.application_keys()) + " keys";
   if (verdict.check == Check::verified) line += ", verified by their checksum";
+  if (const std::optional<PositionCopy> copy = PositionCopy::parse(state_.position_copy);
+      verdict.check == Check::verified && verdict.uses_copy && copy &&
+      copy->offset < taken.position.offset)
+    line += " only as the state of offset " + std::to_string(copy->offset);
   if (verdict.check == Check::unverified) line += "; the state is unverified: " + verdict.reason;
   if (verdict.check == Check::adopted) line += ", adopted";
   reporter_.info(

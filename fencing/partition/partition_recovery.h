@@ -58,6 +58,7 @@ class PartitionRecovery {
   std::optional<RecoveryProgress> read_;  // by this attempt
   bool is_incremental_ = false;
   bool has_foreign_snapshot_ = false;
+  bool has_stray_tombstone_ = false;   // as in RestoredState
   std::int64_t furthest_offset_ = -1;  // of all attempts
   Instant progress_at_{};
   std::int64_t restored_ = 0;  // not counted yet

@@ -344,6 +344,28 @@ TEST_CASE("A sink stores its position again in an adopted snapshot topic",
   CHECK(world.host.value().counters().records == 1);
 }
 
+TEST_CASE("A reset does not hide a key that compaction has removed with the newest copy",
+          "[processor][position]") {
+  minibroker::ClusterSettings settings = ExpiryWorld::with_cleaner();
+  const bool keeps_tombstone = GENERATE(true, false);
+  if (keeps_tombstone) settings.topics[1].config.erase("delete.retention.ms");
+  ExpiryWorld world(settings);
+  world.produce_and_process({"a=1"});
+  world.produce_and_process({"b=1"});
+  world.produce_records({{protocol::no_timestamp, SharedBytes::copy_of("b"), std::nullopt}},
+                        {"state", 0});
+  for (int round = 0; round < 4; ++round)
+    REQUIRE(world.stop_cause() == EventCause::checksum_mismatch);
+  REQUIRE(world.written() == (keeps_tombstone ? Texts{"a=1", "b=null"} : Texts{"a=1"}));
+  world.set_offset(2);
+  CHECK(world.stop_cause() == (keeps_tombstone ? EventCause::checksum_mismatch : EventCause::none));
+  CHECK(mentions(world.notes, "only as the state of offset 1") == !keeps_tombstone);
+  world.options.settings.emplace_back("state.adopt=deleted");
+  CHECK(world.stop_cause() == EventCause::none);
+  world.set_offset(2);
+  CHECK(world.stop_cause() == EventCause::none);
+}
+
 TEST_CASE("An unchanged position is not written again", "[processor][position]") {
   ProcessorWorld world;
   world.produce_and_process({"a=1"});

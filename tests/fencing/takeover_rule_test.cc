@@ -26,6 +26,7 @@ enum RuleScene : unsigned {
   skips = 1 << 13,       // on_missing_offset=latest
   at_end = 1 << 14,      // auto.offset.reset=latest
   half_flush = 1 << 15,  // a snapshot of record 24 follows the copy
+  stray_tombstone = 1 << 16,
 };
 
 TakeoverFacts facts_of(std::int64_t offset, unsigned scene) {
@@ -56,6 +57,7 @@ TakeoverFacts facts_of(std::int64_t offset, unsigned scene) {
   facts.has_snapshots = true;
   facts.newest_source = SnapshotSource{has(half_flush) ? 24 : 14, 0, old_id};
   facts.state = RestoredState{has(lost_key | half_flush) ? StateDigest() : state_of(2).digest, 2};
+  facts.state->has_stray_tombstone = has(stray_tombstone);
   return facts;
 }
 
@@ -112,7 +114,11 @@ std::vector<RuleRow> rule_rows() {
       {3, other_input | was_reset, unverified, by_policy, 0, recreated_input},
       {-1, other_input | new_label, unverified, by_policy, 0, recreated_input},
       {30, half_flush | was_reset, mismatch, by_policy, 25, checksum_mismatch},
+      {20, stray_tombstone, verified, at_position, 20, none},
+      {30, stray_tombstone | was_reset, mismatch, by_policy, 20, checksum_mismatch},
+      {-1, stray_tombstone | resumes, mismatch, by_policy, 20, checksum_mismatch},
       // Adoptions.
+      {30, new_label | stray_tombstone | was_reset, adopted, at_position, 30, offset_ahead},
       {50, new_label | backup | half_flush, adopted, never, 25, adopted_state},
       {20, new_label, verified, at_position, 20, none},
       {20, new_label | lost_key, adopted, at_position, 20, adopted_state},
