@@ -6,6 +6,7 @@
 #include "client/group/group_member.h"
 #include "client/producer/transactional_producer.h"
 #include "client/routing/response_error.h"
+#include "fencing/partition/topic_growth.h"
 #include "protocol/messages/delete_groups.h"
 #include "protocol/messages/delete_records.h"
 
@@ -75,12 +76,31 @@ asio::awaitable<bool> try_creation(client::ClusterClient& tool,
   co_return created.ok();
 }
 
+asio::awaitable<bool> try_growth(client::ClusterClient& tool, std::string topic, int partitions) {
+  const Result<void> grown = co_await fencing::grow_topic(tool, std::move(topic), partitions);
+  co_return grown.ok();
+}
+
 asio::awaitable<bool> try_produce(client::ClusterClient& tool, TopicPartition partition,
                                   std::vector<protocol::NewRecord> records) {
   const asio::any_io_executor executor = co_await asio::this_coro::executor;
   client::TransactionalProducer producer(executor, tool, {});
   for (protocol::NewRecord& record : records) producer.append(partition, std::move(record));
   const client::ProducerOutcome outcome = co_await producer.flush();
+  co_await producer.shut_down();
+  co_return outcome.ok();
+}
+
+asio::awaitable<bool> try_open_transaction(client::ClusterClient& tool, TopicPartition partition) {
+  const asio::any_io_executor executor = co_await asio::this_coro::executor;
+  client::TransactionalProducer producer(executor, tool, {"operator"});
+  client::ProducerOutcome outcome = co_await producer.init();
+  if (outcome.ok()) outcome = co_await producer.begin();
+  if (outcome.ok()) {
+    producer.append(partition,
+                    {protocol::no_timestamp, SharedBytes::copy_of("open"), std::nullopt});
+    outcome = co_await producer.flush();
+  }
   co_await producer.shut_down();
   co_return outcome.ok();
 }
@@ -101,10 +121,21 @@ void create_topic_by_hand(Context& context, const client::NewTopic& topic) {
   repeat_tool(context, [&](client::ClusterClient& tool) { return try_creation(tool, {topic}); });
 }
 
+void grow_topic_by_hand(Context& context, const std::string& topic, int partitions) {
+  context.trace("the operator adds a partition to " + topic);
+  repeat_tool(context,
+              [&](client::ClusterClient& tool) { return try_growth(tool, topic, partitions); });
+}
+
 void produce_by_hand(Context& context, const TopicPartition& partition,
                      const std::vector<protocol::NewRecord>& records) {
   repeat_tool(context,
               [&](client::ClusterClient& tool) { return try_produce(tool, partition, records); });
+}
+
+void leave_transaction_open(Context& context, const TopicPartition& partition) {
+  repeat_tool(context,
+              [&](client::ClusterClient& tool) { return try_open_transaction(tool, partition); });
 }
 
 void delete_records_by_hand(Context& context, const TopicPartition& partition, std::int64_t end) {

@@ -10,8 +10,11 @@
 namespace fencepost::simulation {
 
 void create_topic_by_hand(Context& context, const client::NewTopic& topic);
+void grow_topic_by_hand(Context& context, const std::string& topic, int partitions);
 void produce_by_hand(Context& context, const TopicPartition& partition,
                      const std::vector<protocol::NewRecord>& records);
+// As a transactional producer that crashes after its first record.
+void leave_transaction_open(Context& context, const TopicPartition& partition);
 void delete_records_by_hand(Context& context, const TopicPartition& partition, std::int64_t end);
 void set_offset_by_hand(Context& context, const std::string& group, const TopicPartition& partition,
                         std::int64_t offset);

@@ -22,7 +22,10 @@ bool RepairLedger::justifies_stop(fencing::EventCause cause) const {
       asked != nullptr && asked->committed_with ? &*asked->committed_with : nullptr;
   if (cause == Cause::missing_offset) return asked == nullptr && !is_sink;
   if (cause == Cause::recreated_input) return snapshots.input != input;
-  if (cause == Cause::adopted_state) return snapshots.input != input && committed != nullptr;
+  if (cause == Cause::adopted_state)
+    return committed != nullptr &&
+           (snapshots.input != input ||
+            (compacts && has_lost_key && committed->values != snapshots.values));
   if (cause == Cause::recreated_snapshots)
     return committed != nullptr && asked->snapshot_topic != snapshot_topic;
   // Another group does not know that a loss was adopted.
@@ -30,8 +33,21 @@ bool RepairLedger::justifies_stop(fencing::EventCause cause) const {
     return snapshots.values != snapshots.written ||
            (has_lost_key && committed != nullptr && committed->values != snapshots.values);
   return cause == Cause::offset_out_of_range &&
-         (log_start > snapshots.next ||
+         (log_start > (may_look_older() ? snapshots.folded : snapshots.next) ||
           (asked != nullptr && log_start > std::max(asked->next, snapshots.folded)));
+}
+
+// Without the tombstone, the snapshots may pass as an earlier state, or have no checksum left.
+std::string RepairLedger::judge_older_look(const Start& start) const {
+  std::int64_t next = snapshots.next;
+  if (start.is_verified) {
+    if (start.saw_tombstone || !snapshots.earlier.contains(snapshots.values))
+      return "a key was lost, and the Processor calls the state verified";
+    next = snapshots.earlier.at(snapshots.values);
+  }
+  return start.first > std::max(next, log_start) && start.skipped_to != start.first
+             ? "a key was lost, and the records that the snapshots lack are not named"
+             : "";
 }
 
 std::string RepairLedger::judge(const Start& start) const {
@@ -44,11 +60,16 @@ std::string RepairLedger::judge(const Start& start) const {
     return is_followed && asked->committed_with && asked->committed_with->values == values;
   };
   if (start.has_adopted && label == snapshots.label) return "a label of state.adopt is used twice";
+  if (start.skipped_to && !is_reset) return "a skip is reported, and nobody has reset the group";
+  if (first < snapshots.folded)
+    return fmt::format("records {} to {} take effect twice", first, snapshots.folded - 1);
+  if (may_look_older())
+    return was_committed_for(snapshots.values) || (start.has_adopted && is_followed)
+               ? ""
+               : judge_older_look(start);
   if (snapshots.values != snapshots.written && !start.has_adopted &&
       !was_committed_for(snapshots.values))
     return "a key was lost, and the Processor runs without saying so";
-  if (first < snapshots.folded)
-    return fmt::format("records {} to {} take effect twice", first, snapshots.folded - 1);
   // Without any state, another input is a new start.
   const bool is_new = snapshots.folded == 0 && snapshots.input != input;
   if (first > snapshots.next && !is_new && !was_committed_for(snapshots.values) &&
@@ -56,10 +77,13 @@ std::string RepairLedger::judge(const Start& start) const {
       !(is_reset && is_followed && start.skipped_to == first))
     return fmt::format("records {} to {} are skipped unasked or unnamed", snapshots.next,
                        first - 1);
+  if (first < snapshots.next && !is_new && !start.has_warned)
+    return fmt::format("records {} to {} come again without a warning", first, snapshots.next - 1);
   // An adoption may forbid a rewind below its offset.
-  if (is_reset && !is_followed && asked->next >= (label > 0 ? snapshots.next : snapshots.folded))
+  if (is_reset && !is_followed &&
+      asked->next >= (label > 0 || !snapshots.is_folded_exact ? snapshots.next : snapshots.folded))
     return fmt::format("a reset to record {} resumes at {}", asked->next, first);
-  if (asked != nullptr) return {};
+  if (asked != nullptr || (!snapshots.is_folded_exact && first == snapshots.next)) return {};
   const bool reprocesses = is_new || (snapshots.folded == 0 && !start.resumes_at_copy);
   const std::int64_t expected = reprocesses ? log_start : snapshots.next;
   return first == expected ? ""
@@ -67,16 +91,31 @@ std::string RepairLedger::judge(const Start& start) const {
                                          first, expected);
 }
 
+void RepairLedger::note_loss(const std::string& key) {
+  snapshots.values.erase(key);
+  has_lost_key = true;
+  if (!compacts) return;
+  // Only the remaining keys are sure to remember their records.
+  snapshots.is_folded_exact = false;
+  snapshots.folded = 0;
+  for (const auto& [name, value] : snapshots.values)
+    snapshots.folded =
+        std::max<std::int64_t>(snapshots.folded, std::stoll(value.substr(value.rfind('+'))) + 1);
+}
+
 void RepairLedger::note_run(const Start& start) {
   Values& values = snapshots.values;
   for (snapshots.next = start.first.value_or(0); snapshots.next < std::ssize(records);) {
+    snapshots.earlier[values] = std::max(snapshots.earlier[values], snapshots.next);
     const auto& [key, value] = records[static_cast<std::size_t>(snapshots.next++)];
     const fencing::KeyState before = values.contains(key) ? values.at(key) : fencing::KeyState();
     const fencing::NewState after = fold_serial(before, value);
     if (after != before) snapshots.folded = snapshots.next;
+    snapshots.is_folded_exact |= after != before;
     values.erase(key);
     if (after) values[key] = *after;
   }
+  snapshots.earlier[values] = snapshots.next;
   snapshots.written = values;
   snapshots.input = input;
   snapshots.label = label;

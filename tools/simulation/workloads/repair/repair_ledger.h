@@ -24,6 +24,8 @@ struct RepairLedger {
     std::int64_t folded = 0;  // after the last record with an effect
     int input = 0;            // the number of the input topic
     int label = 0;            // the last one of state.adopt that was used
+    std::map<Values, std::int64_t> earlier = {{Values(), 0}};  // the last `next` of each state
+    bool is_folded_exact = true;  // otherwise `folded` is a lower bound
   };
   struct Offset {
     std::int64_t next = 0;
@@ -36,17 +38,27 @@ struct RepairLedger {
     std::optional<std::int64_t> first = {};       // the first record that its fold got
     std::optional<std::int64_t> skipped_to = {};  // by its warning
     bool has_adopted = false;
+    bool has_warned = false;  // of its position
+    bool is_verified = false;
+    bool saw_tombstone = false;  // that of a lost key
   };
 
   // Null if the group has none.
   [[nodiscard]] const Offset* offset() const;
   [[nodiscard]] bool justifies_stop(fencing::EventCause cause) const;
+  // Whether compaction may have removed the newest position of the snapshots with a lost key.
+  [[nodiscard]] bool may_look_older() const {
+    return compacts && snapshots.values != snapshots.written;
+  }
+  [[nodiscard]] std::string judge_older_look(const Start& start) const;
   // For a process that has reached the end of the input. Returns the violation, or is empty.
   [[nodiscard]] std::string judge(const Start& start) const;
+  void note_loss(const std::string& key);
   // Folds the input as that process must have done.
   void note_run(const Start& start);
 
   bool is_sink = false;
+  bool compacts = false;
   std::vector<std::pair<std::string, std::string>> records = {};
   std::int64_t log_start = 0;
   Snapshots snapshots = {};

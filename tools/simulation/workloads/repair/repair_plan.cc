@@ -14,16 +14,17 @@ RepairPlan repair_plan(std::uint64_t seed, const SimulationOptions& options) {
                       .era = minibroker::find_era("4.2").value(),
                       .protocol = drawn.protocol,
                       .workers = 1,
+                      .partitions = dice.between(1, 3),
                       .compacts = dice.one_in(3),
                       .flush = drawn.flush},
                      dice.one_in(5)};
+  repairs.partition = dice.between(0, repairs.plan.partitions - 1);
   for (int number = 1, count = dice.between(3, 14); number <= count; ++number) {
     auto kind = static_cast<RepairKind>(dice.between(1, static_cast<int>(RepairKind::trim_input)));
     if (dice.one_in(2))
       kind = dice.pick(std::array{RepairKind::run, RepairKind::run, RepairKind::run,
                                   RepairKind::reset_group, RepairKind::restore_backup});
-    // Compaction can remove the only copy with the lost key, and a reset then leaves no checksum.
-    if (kind == RepairKind::lose_key && repairs.plan.compacts) continue;
+    if (repairs.plan.compacts && dice.one_in(8)) kind = RepairKind::lose_key;
     if (!options.faults || std::ranges::count(*options.faults, number) > 0)
       repairs.steps.push_back({number, kind});
   }

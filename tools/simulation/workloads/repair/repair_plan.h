@@ -27,6 +27,7 @@ struct RepairStep {
 struct RepairPlan {
   Plan plan;
   bool is_sink = false;  // its fold keeps no state
+  int partition = 0;     // gets the input; the others stay empty until the topic grows
   std::vector<RepairStep> steps = {};
 };
 

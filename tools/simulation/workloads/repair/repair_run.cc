@@ -16,7 +16,7 @@ namespace {
 class RepairRun {
  public:
   RepairRun(const RepairPlan& plan, const SimulationOptions& options)
-      : plan_(plan), context_{plan.plan, options}, ledger_{plan.is_sink} {}
+      : plan_(plan), context_{plan.plan, options}, ledger_{plan.is_sink, plan.plan.compacts} {}
 
   Findings play() {
     context_.trace("repairs: " + describe_world(plan_.plan));
@@ -27,6 +27,7 @@ class RepairRun {
     // Whatever has happened, a rewind to the start counts nothing twice.
     if (!context_.findings.is_over) reset(0);
     carry_out({-2, RepairKind::run});
+    if (!context_.findings.is_over && ledger_.snapshots.folded > 0) add_partition();
     return context_.supervisor.finish();
   }
 
@@ -71,7 +72,8 @@ class RepairRun {
       case RepairKind::trim_input:
         feed(dice);
         ledger_.log_start = std::max<std::int64_t>(ledger_.log_start, next + dice.between(-1, 1));
-        return delete_records_by_hand(context_, {input_, 0}, ledger_.log_start - base_);
+        return delete_records_by_hand(context_, {input_, plan_.partition},
+                                      ledger_.log_start - base_);
     }
   }
 
@@ -92,19 +94,19 @@ class RepairRun {
     for (auto it = ledger_.records.begin() + first; it != ledger_.records.end(); ++it)
       records.push_back({protocol::no_timestamp, SharedBytes::copy_of(it->first),
                          SharedBytes::copy_of(it->second)});
-    produce_by_hand(context_, {input_, 0}, records);
+    produce_by_hand(context_, {input_, plan_.partition}, records);
   }
 
   // Like Kafka's tool, it stays within the log.
   void reset(std::int64_t serial) {
     serial = std::max(serial, ledger_.log_start);
     ledger_.offsets[ledger_.group] = {serial};
-    set_offset_by_hand(context_, group(), {input_, 0}, serial - base_);
+    set_offset_by_hand(context_, group(), {input_, plan_.partition}, serial - base_);
   }
 
   // With compaction, as the cleaner leaves them in the end.
   [[nodiscard]] Records read_snapshots() const {
-    LogHistory log({snapshots_, 0});
+    LogHistory log({snapshots_, plan_.partition});
     while (log.update(context_.cluster)) continue;
     Records records;
     for (const LogHistory::Entry& entry : log.entries()) {
@@ -122,8 +124,9 @@ class RepairRun {
   void create_snapshots(std::string name, const Records& records) {
     snapshots_ = std::move(name);
     ++ledger_.snapshot_topic;
-    create_topic_by_hand(context_, {snapshots_, 1, 1, context_.script.cluster.topics[1].config});
-    produce_by_hand(context_, {snapshots_, 0}, records);
+    create_topic_by_hand(
+        context_, {snapshots_, plan_.plan.partitions, 1, context_.script.cluster.topics[1].config});
+    produce_by_hand(context_, {snapshots_, plan_.partition}, records);
   }
 
   // Every other topic lacks the first record, so that the offsets differ.
@@ -131,16 +134,60 @@ class RepairRun {
     input_ = fmt::format("in{}", ++ledger_.input);
     ledger_.log_start = base_ = ledger_.input % 2;
     ledger_.offsets.clear();
-    create_topic_by_hand(context_, {input_, 1, 1});
+    create_topic_by_hand(context_, {input_, plan_.plan.partitions, 1});
     write_input(base_);
   }
 
   void lose_key(Dice& dice) {
     const std::string key = dice.one_in(2) ? "a" : "b";
-    if (ledger_.snapshots.values.erase(key) == 0) return;
-    ledger_.has_lost_key = true;
-    produce_by_hand(context_, {snapshots_, 0},
-                    {{protocol::no_timestamp, SharedBytes::copy_of(key), std::nullopt}});
+    if (!ledger_.snapshots.values.contains(key)) return;
+    ledger_.note_loss(key);
+    // A repetition closes the segment, so that the cleaner gets to the first tombstone.
+    for (int count = dice.between(1, 3); count > 0; --count)
+      produce_by_hand(context_, {snapshots_, plan_.partition},
+                      {{protocol::no_timestamp, SharedBytes::copy_of(key), std::nullopt}});
+  }
+
+  // Keys move to every partition, while the one that has their state cannot be taken over.
+  void add_partition() {
+    const int count = plan_.plan.partitions + 1;
+    grow_topic_by_hand(context_, snapshots_, count);
+    grow_topic_by_hand(context_, input_, count);
+    Dice dice(plan_.plan.seed, "added partition");
+    if (dice.one_in(2)) reset_offsets_by_hand(context_);
+    if (dice.one_in(2)) delete_groups_by_hand(context_);
+    ledger_.records.emplace_back("a", "+");
+    for (TopicPartition to{input_, 0}; to.partition < count; ++to.partition)
+      produce_by_hand(
+          context_, to,
+          {{protocol::no_timestamp, SharedBytes::copy_of("a"), SharedBytes::copy_of("+")}});
+    leave_transaction_open(context_, {snapshots_, plan_.partition});
+    RepairLedger::Start start{true};
+    if (run_process(start, false).cause != Cause::added_partitions || start.first)
+      context_.findings.violate("an added partition is not refused before a moved key is folded");
+    context_.findings.reach("repair: growth refused beside an empty partition 0",
+                            plan_.partition > 0);
+  }
+
+  // The offsets of the committed records, and whether another program has written them.
+  [[nodiscard]] std::map<std::int64_t, bool> list_snapshots(int partition) const {
+    LogHistory log({snapshots_, partition});
+    while (log.update(context_.cluster)) continue;
+    std::map<std::int64_t, bool> offsets;
+    for (const LogHistory::Entry& entry : log.entries())
+      if (entry.fate == LogHistory::Fate::committed)
+        offsets[entry.record.offset] = entry.record.headers.empty();
+    return offsets;
+  }
+
+  // The ledger knows one partition, so the others must not stop for a replaced snapshot topic.
+  void reset_empty_partitions() {
+    if (std::exchange(topics_of_groups_[ledger_.group], ledger_.snapshot_topic) ==
+        ledger_.snapshot_topic)
+      return;
+    for (TopicPartition empty{input_, 0}; empty.partition < plan_.plan.partitions;
+         ++empty.partition)
+      if (empty.partition != plan_.partition) set_offset_by_hand(context_, group(), empty, 0);
   }
 
   // Only the operator can translate an offset into another topic, and so knows what is missing.
@@ -155,10 +202,14 @@ class RepairRun {
     if (ledger_.snapshots.input != ledger_.input && ledger_.offset() != nullptr &&
         !ledger_.offset()->committed_with)
       reset_to_snapshots();
+    reset_empty_partitions();
+    const std::map<std::int64_t, bool> before = list_snapshots(plan_.partition);
     bool resumes_at_copy = dice.one_in(3);
     for (int attempt = 0; attempt < 6; ++attempt) {
       RepairLedger::Start start{resumes_at_copy};
       const fencing::ProcessorEvent stop = run_process(start, dice.one_in(4));
+      start.saw_tombstone = !before.empty() && before.rbegin()->second &&
+                            list_snapshots(plan_.partition).contains(before.rbegin()->first);
       if (stop.cause == Cause::none) return judge_run(start);
       context_.trace("the Processor stops: " + to_string(stop));
       if (!ledger_.justifies_stop(stop.cause) || start.first)
@@ -187,6 +238,7 @@ class RepairRun {
     if (ledger_.label > 0)
       options.settings.push_back(fmt::format("state.adopt=label-{}", ledger_.label));
     if (start.resumes_at_copy) options.safety.on_missing_offset = fencing::OffsetReset::earliest;
+    options.safety.on_added_partitions = fencing::AddedPartitions::refuse;
     options.log = [this](fencing::LogLevel, const std::string& line) { context_.trace(line); };
     const fencing::Fold fold = [this, &start](fencing::KeyState state,
                                               const fencing::InputRecord& record) {
@@ -195,6 +247,10 @@ class RepairRun {
     };
     fencing::ProcessorSettings settings = resolve_settings(options, fold).value();
     settings.processor.task.on_event = [this, &start](const fencing::ProcessorEvent& event) {
+      if (event.partition != plan_.partition) return;
+      start.has_warned |= event.cause == Cause::offset_behind ||
+                          event.cause == Cause::missing_offset ||
+                          event.cause == Cause::adopted_state;
       if (event.cause == Cause::offset_ahead) start.skipped_to = base_ + event.offset;
       start.has_adopted |= event.cause == Cause::adopted_state;
     };
@@ -204,7 +260,8 @@ class RepairRun {
   [[nodiscard]] bool has_committed_all() const {
     for (const minibroker::GroupState& state : context_.cluster.groups())
       for (const minibroker::CommittedOffset& offset : state.offsets)
-        if (state.group_id == group() && offset.topic == input_ && !offset.is_pending)
+        if (state.group_id == group() && offset.topic == input_ &&
+            offset.partition == plan_.partition && !offset.is_pending)
           return base_ + offset.offset == end();
     return false;
   }
@@ -217,6 +274,9 @@ class RepairRun {
                               std::chrono::minutes(1)))
       context_.findings.violate("the Processor neither stops nor folds its input");
     if (process.has_ended()) return process.processor().stop_cause();
+    const fencing::ProcessorStatus status = process.processor().status();
+    for (const auto& row : status.partitions)
+      start.is_verified |= row.partition == plan_.partition && row.is_verified;
     crashes ? process.kill() : process.stop();
     context_.world.advance(crashes ? 2 * group_session_timeout : std::chrono::seconds(1));
     return {};
@@ -234,7 +294,11 @@ class RepairRun {
     findings.reach("repair: a backup caught up", asked != nullptr && start.first < asked->next);
     findings.reach("repair: moved state adopted",
                    start.has_adopted && ledger_.snapshots.input != ledger_.input);
+    findings.reach("repair: a key lost under compaction", ledger_.may_look_older());
     ledger_.note_run(start);
+    for (int partition = 0; partition < plan_.plan.partitions; ++partition)
+      if (partition != plan_.partition && !list_snapshots(partition).empty())
+        findings.violate("a partition that has read nothing has a snapshot");
     RepairLedger::Values table;
     for (const protocol::NewRecord& record : read_snapshots()) {
       const std::string key(record.key.value().text());
@@ -249,6 +313,7 @@ class RepairRun {
   const RepairPlan& plan_;
   Context context_;
   RepairLedger ledger_;
+  std::map<int, int> topics_of_groups_;  // the snapshot topic of each group's last start
   std::string input_ = input_topic;
   std::int64_t base_ = 0;  // the serial number at its offset 0
   std::string snapshots_ = snapshot_topic;
