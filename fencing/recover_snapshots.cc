@@ -248,7 +248,8 @@ void apply(const protocol::Record& record, bool is_borrowed, const RecoveryOptio
     if (header.key == flush_header_name) recovery.position_copy.clear();
     if (header.key == position_header_name && header.value.has_value())
       recovery.position_copy = header.value->text();
-    if (header.key != source_header_name || !is_counted) continue;
+    if ((header.key != source_header_name && header.key != last_source_header_name) || !is_counted)
+      continue;
     progress->source.offset = record.offset;
     progress->source.text = header.value.has_value() ? header.value->text() : std::string_view();
   }

@@ -41,6 +41,8 @@ inline constexpr std::string_view flush_header_name = "fencepost.flush";
 inline constexpr std::string_view time_header_name = "fencepost.time";
 // On the same records: the PositionCopy.
 inline constexpr std::string_view position_header_name = "fencepost.position";
+// On a flush's last snapshot, if tombstones follow it: the source header of the last of them.
+inline constexpr std::string_view last_source_header_name = "fencepost.last";
 
 // The format that a reader must understand, if it is above 6. Nothing writes this header yet.
 inline constexpr std::string_view format_header_name = "fencepost.format";

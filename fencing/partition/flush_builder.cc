@@ -159,10 +159,17 @@ void FlushBuilder::add_copy(std::vector<PackedRecord>& records, ByteArena& arena
   const protocol::RecordHeader header{std::string(position_header_name),
                                       SharedBytes::copy_of(copy)};
   protocol::NewRecord record;
+  protocol::RecordHeader last_source{std::string(last_source_header_name), std::nullopt};
   for (auto it = records.rbegin(); it != records.rend(); ++it) {
     it->unpack(record);
     if (!record.value && it != records.rbegin()) continue;
     record.headers.push_back(header);
+    // The source of the last tombstone limits a rewind, and has to outlast that tombstone.
+    if (!record.value)
+      last_source.value =
+          SharedBytes::copy_of(PackedRecord::view(record.headers.front().value).value_or(""));
+    else if (last_source.value)
+      record.headers.push_back(last_source);
     *it = PackedRecord(arena, record);
     if (record.value) return;
   }

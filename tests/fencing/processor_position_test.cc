@@ -366,6 +366,17 @@ TEST_CASE("A reset does not hide a key that compaction has removed with the newe
   CHECK(world.stop_cause() == EventCause::none);
 }
 
+TEST_CASE("A rewind repeats no output after the last tombstone of a flush has expired",
+          "[processor][position]") {
+  ExpiryWorld world;
+  world.produce_and_process({"b=1"});
+  world.produce_and_process({"a=1", GENERATE("b=-", "c=-")});
+  world.expire_tombstones();
+  world.set_offset(0);
+  REQUIRE(world.process().empty());
+  CHECK(world.output().size() == 3);
+}
+
 TEST_CASE("An unchanged position is not written again", "[processor][position]") {
   ProcessorWorld world;
   world.produce_and_process({"a=1"});
