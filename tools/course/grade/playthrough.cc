@@ -70,7 +70,7 @@ std::vector<Choice> Playthrough::cuts_of(const Choice& step) {
   scenario::Execution trial(program_, limits_, initial_cluster_, settings_.start);
   for (const scenario::Taken& taken : execution_.history()) trial.take(taken.choice);
   trial.take(step);
-  return scenario::crashes_at(trial.moments(), step.index, limits_.unsynced);
+  return scenario::crashes_at(trial.moments(), step, limits_.unsynced);
 }
 
 Move Playthrough::move_of(const Choice& choice) {

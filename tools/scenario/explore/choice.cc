@@ -21,6 +21,19 @@ std::optional<int> take_number(std::string_view& line) {
   return word ? parse_number<int>(*word) : std::nullopt;
 }
 
+std::string words_of_turn(const std::optional<Turn>& turn) {
+  if (!turn) return "\t";
+  return std::to_string(static_cast<int>(turn->kind)) + "\t" + std::to_string(turn->instance) +
+         "\t" + std::to_string(turn->partition) + "\t";
+}
+
+std::optional<Turn> take_turn(std::string_view& line) {
+  const std::optional<int> kind = take_number(line);
+  if (!kind) return std::nullopt;
+  return Turn{static_cast<TurnKind>(*kind), static_cast<std::size_t>(take_number(line).value_or(0)),
+              take_number(line).value_or(0)};
+}
+
 }  // namespace
 
 bool is_fault(ChoiceKind kind) {
@@ -46,13 +59,20 @@ bool is_fault(ChoiceKind kind) {
   return false;
 }
 
-std::vector<Choice> crashes_at(const std::vector<minibroker::sim::Moment>& moments, int actor,
+bool is_of_cluster(ChoiceKind kind) {
+  using enum ChoiceKind;
+  return kind == restart || kind == release || kind == lose_request || kind == clock ||
+         kind == crash_now;
+}
+
+std::vector<Choice> crashes_at(const std::vector<minibroker::sim::Moment>& moments,
+                               const Choice& step,
                                const std::vector<minibroker::sim::Unsynced>& unsynced) {
   std::vector<Choice> crashes;
   for (const minibroker::sim::Unsynced left : unsynced)
     for (const minibroker::sim::Moment& moment : moments) {
-      Choice crash{ChoiceKind::crash, actor, moment.point, moment.subject,
-                   moment.broker_id,  0,     left};
+      Choice crash{ChoiceKind::crash, step.index, moment.point, moment.subject,
+                   moment.broker_id,  0,          left,         step.turn};
       while (std::find(crashes.begin(), crashes.end(), crash) != crashes.end()) ++crash.skip;
       crashes.push_back(std::move(crash));
     }
@@ -64,7 +84,8 @@ std::string to_line(const Schedule& schedule) {
   for (const Choice& it : schedule)
     line += std::to_string(static_cast<int>(it.kind)) + "\t" + std::to_string(it.index) + "\t" +
             it.point + "\t" + it.subject + "\t" + std::to_string(it.broker_id) + "\t" +
-            std::to_string(it.skip) + "\t" + std::to_string(static_cast<int>(it.unsynced)) + "\t";
+            std::to_string(it.skip) + "\t" + std::to_string(static_cast<int>(it.unsynced)) + "\t" +
+            words_of_turn(it.turn);
   return line;
 }
 
@@ -83,7 +104,7 @@ std::optional<Schedule> parse_schedule(std::string_view line) {
     if (!is_kind || !is_read) return std::nullopt;
     schedule.push_back({static_cast<ChoiceKind>(*kind), *index, std::string(*point),
                         std::string(*subject), *broker_id, *skip,
-                        static_cast<minibroker::sim::Unsynced>(*unsynced)});
+                        static_cast<minibroker::sim::Unsynced>(*unsynced), take_turn(line)});
   }
   return schedule;
 }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "minibroker/faults/cut_points.h"
+#include "tools/scenario/language/worker.h"
 
 namespace fencepost::scenario {
 
@@ -34,28 +35,32 @@ constexpr std::size_t choice_kinds = static_cast<std::size_t>(ChoiceKind::rebala
 
 struct Choice {
   ChoiceKind kind = ChoiceKind::step;
-  int index = 0;  // of the actor, turn, broker, held request or amount of time
+  // Of the actor, broker, held request or amount of time. Instances are counted after the actors.
+  int index = 0;
   // Of a crash: where, how many such moments of the step pass before, and what it leaves.
   std::string point = {};
   std::string subject = {};
   int broker_id = 0;
   int skip = 0;
   minibroker::sim::Unsynced unsynced = minibroker::sim::Unsynced::kept;
+  std::optional<Turn> turn = {};  // of a worker
 
+  // The same step or turn with a fault.
+  Choice with(ChoiceKind fault) const { return {.kind = fault, .index = index, .turn = turn}; }
   auto operator<=>(const Choice&) const = default;
 };
-
-// From this index on, a choice stands for the turn of a worker, and not for an actor.
-constexpr int first_turn_index = 1 << 20;
 
 using Schedule = std::vector<Choice>;
 
 // Whether it uses up one of the faults that a schedule may have.
 bool is_fault(ChoiceKind kind);
+// Whether neither the script nor a worker moves in it.
+bool is_of_cluster(ChoiceKind kind);
 
 // The crashes that are possible where a step went through these moments, each leaving each of
 // `unsynced`; in the order of the moments.
-std::vector<Choice> crashes_at(const std::vector<minibroker::sim::Moment>& moments, int actor,
+std::vector<Choice> crashes_at(const std::vector<minibroker::sim::Moment>& moments,
+                               const Choice& step,
                                const std::vector<minibroker::sim::Unsynced>& unsynced);
 
 // A schedule as one line, for the pipe between two processes.

@@ -111,7 +111,7 @@ std::string snapshots_text(const Program& program) {
 bool needs_ending(const Execution& execution) {
   if (!execution.is_finished()) return false;
   const std::string& property = execution.violation()->property;
-  return !execution.was_settled_at_end() ||
+  return !execution.ending().was_settled ||
          (!looks_at_relays(property) && !looks_at_snapshots(property));
 }
 
@@ -209,8 +209,8 @@ std::string step_text(const Program& program, const Taken& taken) {
 }
 
 std::string restart_text(const Program& program, int broker_id) {
-  return "  - restart: " + std::to_string(broker_id) + "\n  - clock.advance: " +
-         duration_text(Execution::time_to_return(program.scenario(), program.variant())) + "\n";
+  return "  - restart: " + std::to_string(broker_id) +
+         "\n  - clock.advance: " + duration_text(time_to_return(program)) + "\n";
 }
 
 std::string unsynced_text(const Choice& choice) {
@@ -237,7 +237,7 @@ std::string worker_turn_text(const Execution& execution, const Taken& taken) {
   if (kind == ChoiceKind::hold_markers && !taken.hold.empty())
     text = "  - hold: {api: WriteTxnMarkers, as: " + taken.hold + "}\n";
   if (kind == ChoiceKind::crash && taken.is_crashed) text = crash_text(taken.choice);
-  text += "  - " + execution.turn_step_text(taken.choice);
+  text += "  - " + turn_text(execution.workers(), *taken.choice.turn);
   if (!taken.lines.empty()) text += "  # " + escape_controls(taken.lines.front());
   if (kind == ChoiceKind::hold) text += "\n    hold: " + taken.hold;
   return text + (kind == ChoiceKind::lose_reply ? "\n    lose_reply: true\n" : "\n");
@@ -245,7 +245,7 @@ std::string worker_turn_text(const Execution& execution, const Taken& taken) {
 
 std::string taken_text(const Program& program, const Execution& execution, const Taken& taken) {
   const Choice& choice = taken.choice;
-  if (choice.index >= first_turn_index) return worker_turn_text(execution, taken);
+  if (choice.turn) return worker_turn_text(execution, taken);
   switch (choice.kind) {
     case ChoiceKind::lose_request:
       return "  # The request held as " + taken.hold + " never arrives.\n";
@@ -291,7 +291,8 @@ std::string counterexample_text(const Program& program, const Execution& executi
   if (execution.violation()->property == requirement_name)
     text += "    harm: " + scalar(execution.violation()->why) + "\n";
   if (!needs_ending(execution)) return text;
-  for (const int broker_id : execution.restarted_at_end()) text += restart_text(program, broker_id);
+  for (const int broker_id : execution.ending().restarted_brokers)
+    text += restart_text(program, broker_id);
   const auto changes_links = [](const Step* it) { return it->verb->effect == Effect::links; };
   if (std::ranges::any_of(program.barriers(), changes_links)) text += "  - heal:\n";
   if (program.has_workers()) return text + "  - note: The faults have ended.\n";
@@ -303,7 +304,7 @@ std::vector<std::string> schedule_lines(const Program& program, const Execution&
   for (const Taken& taken : execution.history()) {
     const Choice& choice = taken.choice;
     std::string line;
-    if (choice.index >= first_turn_index) {
+    if (choice.turn) {
       lines.insert(lines.end(), taken.lines.begin(), taken.lines.end());
       if (choice.kind != ChoiceKind::crash && choice.kind != ChoiceKind::hold_markers) continue;
       line = "in that turn:";
@@ -336,7 +337,8 @@ std::vector<std::string> schedule_lines(const Program& program, const Execution&
     if (choice.kind == ChoiceKind::actor_crash && taken.is_crashed)
       lines.push_back(taken.step->actor + " crashes, and a successor takes its place");
   }
-  lines.insert(lines.end(), execution.final_lines().begin(), execution.final_lines().end());
+  if (execution.is_finished())
+    lines.insert(lines.end(), execution.ending().lines.begin(), execution.ending().lines.end());
   if (program.has_workers()) return lines;
   if (execution.violation() ? needs_ending(execution) : execution.is_finished())
     lines.push_back("brokers restart, links heal, and " +

@@ -33,24 +33,15 @@ void SearchCoverage::add(const SearchCoverage& other) {
 std::vector<ExploredFault> explored_faults(const ExploreBounds& bounds,
                                            const SearchCoverage& coverage, bool has_workers,
                                            bool has_several_members) {
-  const auto has = [&coverage](ChoiceKind kind) { return coverage.faults.contains(kind); };
-  std::vector<ExploredFault> faults{
-      {"actor_crashes", "actor crashes", bounds.actor_crashes > 0, has(ChoiceKind::actor_crash)},
-      {"crashes", "broker crashes", bounds.crashes > 0,
-       has(ChoiceKind::crash) || has(ChoiceKind::crash_now)},
-      {"lost_replies", "lost responses", bounds.lost_replies > 0, has(ChoiceKind::lose_reply)},
-      {"held", "delayed requests", bounds.held > 0, has(ChoiceKind::hold)},
-      {"held_markers", "delayed markers", bounds.held_markers > 0, has(ChoiceKind::hold_markers)},
-      {"clock", "pauses", !bounds.clock.empty(), has(ChoiceKind::clock)},
-  };
-  if (has_workers || bounds.stalls + bounds.stops > 0) {
-    faults.push_back({"stalls", "stalls of workers", bounds.stalls > 0, has(ChoiceKind::stall)});
-    faults.push_back(
-        {"stops", "clean restarts of workers", bounds.stops > 0, has(ChoiceKind::stop)});
+  std::vector<ExploredFault> faults;
+  for (const FaultKind& kind : fault_kinds) {
+    const bool has_budget = kind.limit(bounds) > 0;
+    if (kind.needs == FaultKind::Needs::workers && !has_workers &&
+        bounds.stalls + bounds.stops == 0)
+      continue;
+    if (kind.needs == FaultKind::Needs::several_members && !has_several_members) continue;
+    faults.push_back({kind.key, kind.plural, has_budget, coverage.faults.contains(kind.choice)});
   }
-  if (has_several_members)
-    faults.push_back({"rebalances", "rebalances with live members", bounds.rebalances > 0,
-                      has(ChoiceKind::rebalance)});
   return faults;
 }
 

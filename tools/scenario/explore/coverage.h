@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/scenario/explore/choice.h"
+#include "tools/scenario/explore/fault_budget.h"
 #include "tools/scenario/properties/monitor.h"
 
 namespace fencepost::scenario {

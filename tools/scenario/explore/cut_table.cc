@@ -104,7 +104,7 @@ class Table {
     Execution whole(before_);
     whole.take(cut_);
     const std::vector<Choice> crashes =
-        crashes_at(whole.moments(), cut_.index, {minibroker::sim::Unsynced::kept});
+        crashes_at(whole.moments(), cut_, {minibroker::sim::Unsynced::kept});
     CutRow uncut;
     uncut.answer = answer_of(whole);
     go_on(whole, uncut);

@@ -51,7 +51,7 @@ class Explorer {
  private:
   // False when there is no need of another one.
   bool run_round(const FaultLimits& limits) {
-    const Ground ground{program_, limits, cluster_, settings_.start};
+    const Ground ground{program_, limits, cluster_, settings_.start, !program_.has_workers()};
     const RoundResult round = run_in_jobs(
         ground, options_.jobs, [this, round = limits.all](const SearchProgress& progress) {
           return !options_.go_on ||

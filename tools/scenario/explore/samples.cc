@@ -25,7 +25,7 @@ class Swarm {
       if (!is_fault(it.kind)) {
         others.push_back(it);
         if (may_be_cut && it.kind == ChoiceKind::step && has(ChoiceKind::crash))
-          faults.push_back(crash_of(it.index));
+          faults.push_back(crash_of(it));
       } else if (has(it.kind)) {
         faults.push_back(it);
       }
@@ -44,11 +44,11 @@ class Swarm {
   }
 
   // Somewhere; most moments are not those of this step, and then nothing crashes.
-  Choice crash_of(int actor) {
+  Choice crash_of(const Choice& step) {
     const auto points = minibroker::sim::cut_points();
     const std::string_view point = points[random_.below(points.size())];
     const auto left = limits_.unsynced[random_.below(limits_.unsynced.size())];
-    return {ChoiceKind::crash, actor, std::string(point), "", 0, 0, left};
+    return {ChoiceKind::crash, step.index, std::string(point), "", 0, 0, left, step.turn};
   }
 
   Choice weighed(const std::vector<Choice>& choices) {
@@ -63,7 +63,7 @@ class Swarm {
   }
 
   std::uint64_t weight(const Choice& choice) const {
-    return choice.kind == ChoiceKind::step && choice.index < first_turn_index
+    return choice.kind == ChoiceKind::step && !choice.turn
                ? hurry_[static_cast<std::size_t>(choice.index)]
                : 2;
   }
@@ -101,9 +101,8 @@ void run_sample(const Ground& ground, Swarm swarm, Share& share) {
 
 FaultLimits beyond(const FaultLimits& bounds) {
   FaultLimits limits = bounds;
-  for (int* count : {&limits.crashes, &limits.held, &limits.held_markers, &limits.lost_replies,
-                     &limits.actor_crashes, &limits.stalls, &limits.stops, &limits.rebalances})
-    if (*count > 0) *count += more_of_each;
+  for (const FaultKind& kind : fault_kinds)
+    if (kind.count != nullptr && kind.limit(bounds) > 0) limits.*kind.count += more_of_each;
   for (const Duration amount : bounds.clock) limits.clock.push_back(amount);
   limits.all = limits.sum_of_kinds();
   return limits;

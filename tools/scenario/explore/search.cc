@@ -8,8 +8,9 @@ namespace fencepost::scenario {
 namespace {
 
 // The crashes that could cut the step just taken, in the order in which they are tried.
-std::vector<Choice> crashes_in(const Execution& execution, int actor, const FaultLimits& limits) {
-  std::vector<Choice> crashes = crashes_at(execution.moments(), actor, limits.unsynced);
+std::vector<Choice> crashes_in(const Execution& execution, const Choice& step,
+                               const FaultLimits& limits) {
+  std::vector<Choice> crashes = crashes_at(execution.moments(), step, limits.unsynced);
   std::ranges::sort(crashes);
   return crashes;
 }
@@ -83,9 +84,7 @@ void Search::push_frame(std::vector<Frame>& stack, std::uint64_t digest,
 
 void Search::remember(std::uint64_t digest, SeenState seen, std::size_t length) {
   const auto [at, is_new] = seen_.try_emplace(digest);
-  seen.length = is_reduced() || program_.has_workers() ? 0
-                : is_new                               ? length
-                                                       : std::min(at->second.length, length);
+  seen.length = ends_at_first() ? 0 : is_new ? length : std::min(at->second.length, length);
   at->second = std::move(seen);
   if (others_ != nullptr) others_->remember(digest, at->second);
 }
@@ -118,8 +117,7 @@ std::uint64_t Search::run() {
   go_to(path);
   std::vector<Frame> stack;
   push_frame(stack, execution_->digest(), execution_->choices());
-  const bool ends_at_first = is_reduced() || program_.has_workers();
-  while (!is_stopped_ && !(ends_at_first && best_)) {
+  while (!is_stopped_ && !(ends_at_first() && best_)) {
     Frame& top = stack.back();
     if (top.next < top.choices.size()) {
       step_down(path, stack);
@@ -186,7 +184,7 @@ void Search::step_down(Schedule& path, std::vector<Frame>& stack) {
   is_at_path_ = false;
   path.push_back(choice);
   if (frame.may_be_cut && choice.kind == ChoiceKind::step)
-    for (Choice& crash : crashes_in(*execution_, choice.index, limits_))
+    for (Choice& crash : crashes_in(*execution_, choice, limits_))
       frame.choices.push_back(std::move(crash));
   const auto leave = [&](const SeenState& next_state) {
     count(frame, next_state);

@@ -55,6 +55,8 @@ class Search {
   // Leaves out what others have seen too, and ends with them. Choices are tried in an order of its
   // own, so that no two do the same; `others` must outlive it.
   void join(SharedStates& others, int job);
+  // Ends at the first counterexample, also if it is not reduced.
+  void accept_any_length() { accepts_any_length_ = true; }
   void look_for_better_than(Found found) { best_ = std::move(found); }
 
   // The number of complete schedules, those included that were left out because they go on from a
@@ -87,6 +89,7 @@ class Search {
 
   void step_down(Schedule& path, std::vector<Frame>& stack);
   bool is_reduced() const { return limits_.is_reduced && !best_; }
+  bool ends_at_first() const { return is_reduced() || accepts_any_length_; }
   // Counts the choice without running it, if the other order has shown where it leads.
   bool skip_independent(const Schedule& path, std::vector<Frame>& stack, const Choice& choice);
   SeenState finish_schedule(const Schedule& path);
@@ -122,6 +125,7 @@ class Search {
   std::uint64_t executions_ = 0;
   std::uint64_t steps_ = 0;
   bool is_stopped_ = false;
+  bool accepts_any_length_ = false;
 };
 
 // Sums that stay at Search::schedules_max.

@@ -13,12 +13,12 @@ std::optional<Found> replayed(const Ground& ground, const Schedule& schedule) {
   Schedule taken;
   for (const Choice& it : schedule) {
     if (execution.violation()) break;
-    const Choice listed = it.kind == ChoiceKind::crash ? Choice{ChoiceKind::step, it.index} : it;
+    const Choice listed = it.kind == ChoiceKind::crash ? it.with(ChoiceKind::step) : it;
     if (std::ranges::count(execution.choices(), listed) == 0) continue;
     execution.take(it);
     taken.push_back(it);
   }
-  if (!execution.violation() && execution.is_script_done()) {
+  if (!execution.violation() && execution.can_finish()) {
     execution.finish();
     // A schedule with all its turns is the better example of a broken invariant.
     if (execution.violation() && execution.property(execution.violation()->property).is_always())

@@ -58,6 +58,13 @@ enum class TurnKind { step, rebalance, start, timer, poll, wait, stall, stop, cr
 inline constexpr std::string_view turn_choices =
     "step|rebalance|start|timer|poll|wait|stall|stop|crash";
 
+struct Turn {
+  TurnKind kind = TurnKind::step;
+  std::size_t instance = 0;
+  int partition = 0;  // of a poll
+  auto operator<=>(const Turn&) const = default;
+};
+
 inline constexpr int worker_partitions_max = 16;
 inline constexpr const char* progress_property = "workers_make_progress";
 

@@ -7,13 +7,6 @@
 
 namespace fencepost::scenario {
 
-struct Turn {
-  TurnKind kind = TurnKind::step;
-  std::size_t instance = 0;
-  int partition = 0;  // of a poll
-  auto operator<=>(const Turn&) const = default;
-};
-
 class Workers {
  public:
   // Both must outlive it.

@@ -1,0 +1,79 @@
+// The faults that a schedule may have, and those that it has had.
+#pragma once
+
+#include <array>
+#include <vector>
+
+#include "protocol/base/digest.h"
+#include "tools/scenario/explore/choice.h"
+#include "tools/scenario/language/scenario.h"
+
+namespace fencepost::scenario {
+
+// The bounds of one round of a search.
+struct FaultLimits : ExploreBounds {
+  int all = 0;              // faults of all kinds together
+  bool is_reduced = false;  // see README.md
+  // Input that a script had no steps left for is "not checked". The course's exercises demand that
+  // a script finishes.
+  bool may_scripts_run_out = false;
+
+  [[nodiscard]] int sum_of_kinds() const;
+  static FaultLimits of(const ExploreBounds& bounds);
+};
+
+// One key under `explore`.
+struct FaultKind {
+  enum class Needs { nothing, workers, several_members };
+
+  ChoiceKind choice;
+  const char* key;
+  const char* plural;
+  int ExploreBounds::*count;  // null for the clock, which has a list
+  Needs needs = Needs::nothing;
+
+  [[nodiscard]] int limit(const ExploreBounds& bounds) const {
+    return count == nullptr ? static_cast<int>(bounds.clock.size()) : bounds.*count;
+  }
+};
+
+inline constexpr auto fault_kinds = std::to_array<FaultKind>({
+    {ChoiceKind::actor_crash, "actor_crashes", "actor crashes", &ExploreBounds::actor_crashes},
+    {ChoiceKind::crash, "crashes", "broker crashes", &ExploreBounds::crashes},
+    {ChoiceKind::lose_reply, "lost_replies", "lost responses", &ExploreBounds::lost_replies},
+    {ChoiceKind::hold, "held", "delayed requests", &ExploreBounds::held},
+    {ChoiceKind::hold_markers, "held_markers", "delayed markers", &ExploreBounds::held_markers},
+    {ChoiceKind::clock, "clock", "pauses", nullptr},
+    {ChoiceKind::stall, "stalls", "stalls of workers", &ExploreBounds::stalls,
+     FaultKind::Needs::workers},
+    {ChoiceKind::stop, "stops", "clean restarts of workers", &ExploreBounds::stops,
+     FaultKind::Needs::workers},
+    {ChoiceKind::rebalance, "rebalances", "rebalances with live members",
+     &ExploreBounds::rebalances, FaultKind::Needs::several_members},
+});
+
+// The key that a fault is charged to.
+const FaultKind& fault_kind_of(ChoiceKind fault);
+
+class FaultBudget {
+ public:
+  // The limits must outlive it.
+  explicit FaultBudget(const FaultLimits& limits) : limits_(&limits) {}
+
+  [[nodiscard]] bool allows(const Choice& fault) const;
+  void spend(const Choice& fault);
+  [[nodiscard]] bool is_spent() const { return spent() >= limits_->all; }
+  [[nodiscard]] int spent() const { return static_cast<int>(spent_.size()); }
+  [[nodiscard]] int spent_on(ChoiceKind kind) const;
+  void add_key(Digest& key) const;
+
+ private:
+  // The kind, and for the clock the index of the duration.
+  using Expense = std::pair<ChoiceKind, int>;
+  static Expense expense_of(const Choice& fault);
+
+  const FaultLimits* limits_;
+  std::vector<Expense> spent_;  // sorted
+};
+
+}  // namespace fencepost::scenario

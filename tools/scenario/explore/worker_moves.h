@@ -1,0 +1,29 @@
+// The turns of workers as moves of a schedule.
+#pragma once
+
+#include "tools/scenario/explore/move_source.h"
+#include "tools/scenario/workers/workers.h"
+
+namespace fencepost::scenario {
+
+class WorkerMoves final : public MoveSource {
+ public:
+  explicit WorkerMoves(const Program& program) : workers_(program.scenario(), program.variant()) {}
+
+  void add_moves(const Scene& scene, std::vector<Choice>& moves) const override;
+  void add_faults(const Scene& scene, std::span<const Choice> moves,
+                  std::vector<Choice>& faults) const override;
+  void take(Scene& scene, Taken& taken) override;
+  void note_move(Scene& scene, const Taken& taken) override;
+  void add_key(const Scene& scene, Digest& key) const override;
+
+  [[nodiscard]] const Workers& workers() const { return workers_; }
+  void pass_time(Scene& scene, Duration duration) { workers_.pass_time(duration, scene); }
+  // Lets the workers run on in a fair order, which shows whether they finish.
+  void finish(Scene& scene, bool is_script_done);
+
+ private:
+  Workers workers_;
+};
+
+}  // namespace fencepost::scenario
