@@ -3,6 +3,7 @@ that prints a sum of its own, and one for every other test. A test that reports 
 
 usage: count_results.py TESTLOG.JSON      prints "N passed, N failed, N skipped", and then the name of
 each test that skipped anything
+       count_results.py TESTLOG.JSON --failed      prints each failed test, with the lines that say where
 """
 import json
 import re
@@ -52,6 +53,13 @@ def main():
     except FileNotFoundError:
         tests = []
     counts = [count(test) for test in tests] or [(0, 1, 0)]  # not even one test was run
+    if "--failed" in sys.argv:
+        for test, (_, failed, _) in zip(tests, counts):
+            if failed:
+                output = test.get("stdout", "") + test.get("stderr", "")
+                places = re.findall(r"^(?:FAIL|\S+ FAILED|\w*Error).{0,200}", output, re.M)
+                print(short_name(test), test["result"], *places[:3], sep="; ")
+        return
     print("{} passed, {} failed, {} skipped".format(*map(sum, zip(*counts))))
     for test, (_, _, skipped) in zip(tests, counts):
         if skipped:
