@@ -48,6 +48,8 @@ PartitionRecovery::PartitionRecovery(PartitionTaskOptions& options, TaskServices
     has_stray_tombstone_ |= !snapshot.value && !has_source(snapshot);
     for (const protocol::RecordHeader& header : snapshot.headers) {
       if (header.key != position_header_name || !header.value) continue;
+      is_copy_in_tombstone_ = !snapshot.value && (is_copy_in_tombstone_ ||
+                                                  state_.position_copy != header.value->text());
       // A recovery that continues after an interruption does not read the copy again.
       state_.position_copy = header.value->text();
       has_stray_tombstone_ = false;
@@ -67,7 +69,7 @@ void PartitionRecovery::begin() {
 
 const PartitionOwnerOptions& PartitionRecovery::prepare() {
   read_.reset();
-  has_stray_tombstone_ = false;
+  has_stray_tombstone_ = is_copy_in_tombstone_ = false;
   is_incremental_ = state_.log_offset >= 0 && state_.table.size() > 0;
   if (!is_incremental_) {
     state_.table.clear();
@@ -174,6 +176,11 @@ client::Task<std::optional<TakenOver>> PartitionRecovery::attempt(StateStore& st
   if (!adopted) co_return adopted.error();
   adopt(*taken);
   report(*taken);
+  // A later takeover could not rely on this copy, and an idle partition would write no other.
+  if ((has_stray_tombstone_ || is_copy_in_tombstone_) && state_.table.digest().keys > 0) {
+    state_.position_copy.clear();
+    taken->needs_commit = true;
+  }
   const bool has_needless_record =
       state_.has_position_record && (state_.table.size() > 0 || taken->position.offset == 0);
   if (set_labels(*taken) || has_needless_record ||

@@ -59,6 +59,7 @@ class PartitionRecovery {
   bool is_incremental_ = false;
   bool has_foreign_snapshot_ = false;
   bool has_stray_tombstone_ = false;   // as in RestoredState
+  bool is_copy_in_tombstone_ = false;  // and in no record with a value
   std::int64_t furthest_offset_ = -1;  // of all attempts
   Instant progress_at_{};
   std::int64_t restored_ = 0;  // not counted yet

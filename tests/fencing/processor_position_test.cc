@@ -316,6 +316,21 @@ TEST_CASE("A key that is too large to carry the copy makes no record bad",
   CHECK(world.stop_cause() == EventCause::none);
   CHECK(world.host.value().counters().records == 0);
   CHECK(world.output().size() == (has_output ? 2 : 1));
+  request.resources[0].configs[0].value = "9000";
+  REQUIRE(world.run(world.client.call_any(request)).ok());
+  REQUIRE(world.process().empty());
+  CHECK(world.committed("state", 0).back().starts_with("a="));
+}
+
+TEST_CASE("A harmless tombstone stops no reset once a takeover has verified the state",
+          "[processor][position]") {
+  ExpiryWorld world(ProcessorWorld::settings());
+  world.produce_and_process({"a=1"});
+  world.produce_records({{protocol::no_timestamp, SharedBytes::copy_of("b"), std::nullopt}},
+                        {"state", 0});
+  REQUIRE(world.stop_cause() == EventCause::none);
+  world.set_offset(1);
+  CHECK(world.stop_cause() == EventCause::none);
 }
 
 TEST_CASE("A partition without a copy warns before it reads what a reset had skipped",
