@@ -23,6 +23,7 @@
 #include "tools/scenario/explore/explore_table.h"
 #include "tools/scenario/explore/explorer.h"
 #include "tools/scenario/explore/progress.h"
+#include "tools/scenario/explore/safeguards.h"
 #include "tools/scenario/labs/lookup.h"
 #include "tools/scenario/labs/scenario_files.h"
 #include "tools/scenario/language/settings.h"
@@ -49,6 +50,7 @@ struct ExploreCommand {
   bool is_table = false;
   bool is_unreduced = false;
   bool is_strict = false;
+  bool explains = false;
 };
 
 // Ctrl-C ends the search, not the program: what is finished is still printed.
@@ -145,6 +147,8 @@ nlohmann::ordered_json json_of(const std::string& file, const ExploreResult& res
                                    {"stopped", result.is_stopped}};
   if (!result.failure.empty()) object["failure"] = result.failure;
   if (!result.never_as_expected.empty()) object["never_as_expected"] = result.never_as_expected;
+  if (!result.known_bugs.empty()) object["known_bugs"] = result.known_bugs;
+  if (result.samples > 0) object["samples"] = result.samples;
   if (result.violation) {
     object["broken"] = result.violation->property;
     object["why"] = result.violation->why;
@@ -154,6 +158,7 @@ nlohmann::ordered_json json_of(const std::string& file, const ExploreResult& res
   } else {
     if (result.is_stopped) object["states_when_stopped"] = result.stopped_states;
     if (!result.unreached.empty()) object["unreached"] = result.unreached;
+    if (!result.never_reached.empty()) object["never_reached"] = result.never_reached;
     if (result.has_workers) object["waits_for_timeout"] = result.has_waited;
     if (!result.has_workers || is_random) object["schedules"] = result.schedules;
     object["states"] = result.states;
@@ -169,6 +174,24 @@ nlohmann::ordered_json json_of(const std::string& file, const ExploreResult& res
     if (result.rounds_finished > 0 && !is_random) object["faults"] = result.rounds_finished - 1;
   }
   return object;
+}
+
+// What the search of a design without one of its safeguards has found.
+std::string purpose_text(const ExploreResult& weakened, const ExploreResult& whole) {
+  if (weakened.violation) {
+    const std::string& why = weakened.violation->why;
+    const std::string faults = join(weakened.needed_faults, " and ");
+    return (faults.empty() ? "without any fault, " : "after " + faults + ", ") +
+           (weakened.violation->property == scenario::progress_property
+                ? "the workers make no progress"
+                : why);
+  }
+  if (weakened.is_stopped || !weakened.failure.empty())
+    return "unknown, because the search did not finish";
+  if (weakened.unchecked_properties() > 0) return "unknown, because a property is not checked";
+  return weakened.has_waited && !whole.has_waited
+             ? "not needed within these bounds, but a worker then waits for a transaction timeout"
+             : "not needed within these bounds";
 }
 
 class Explore {
@@ -211,15 +234,41 @@ class Explore {
         is_interrupted = 1;
       }
       ok_ = ok_ && result.ok() && (!command_.is_strict || result.unchecked_properties() == 0);
-      if (command_.is_json) {
-        const auto json = json_of(it.file, result, command_.random != 0);
-        fmt::print("{}\n", minibroker::server::to_text(json));
-      } else {
-        print(result, seconds);
-      }
+      auto json = json_of(it.file, result, command_.random != 0);
+      if (!command_.is_json) print(result, seconds);
+      if (command_.explains && !result.violation && result.ok() && !result.is_stopped)
+        json["safeguards"] = explain(it, variant, result);
+      if (command_.is_json) fmt::print("{}\n", minibroker::server::to_text(json));
       if (result.violation && !command_.out.empty())
         write(result, out_name(command_.out, variant.name, it.variants.size() > 1));
     }
+  }
+
+  // Prints each line as soon as its search has ended.
+  nlohmann::ordered_json explain(const scenario::Scenario& design, const scenario::Variant& variant,
+                                 const ExploreResult& whole) {
+    scenario::ExploreOptions options = options_;
+    options.writes_schedule = false;
+    auto list = nlohmann::ordered_json::array();
+    for (const scenario::Safeguard& safeguard : scenario::safeguards_of(design, variant)) {
+      if (is_interrupted != 0) break;
+      if (list.empty() && !command_.is_json)
+        print_wrapped("  what each line is for, changing one at a time:\n");
+      std::fflush(stdout);
+      const ExploreResult result =
+          scenario::explore_variant(without_safeguard(design, safeguard), variant, options);
+      progress_.clear();
+      const std::string purpose = purpose_text(result, whole);
+      list.push_back({{"line", safeguard.place.line},
+                      {"step", safeguard.step},
+                      {"change", safeguard.change},
+                      {"result", purpose}});
+      if (result.violation) list.back()["broken"] = result.violation->property;
+      if (!command_.is_json)
+        print_wrapped(fmt::format("    line {} ({}), {}: {}\n", safeguard.place.line,
+                                  safeguard.step, safeguard.change, escape_controls(purpose)));
+    }
+    return list;
   }
 
   void print(const ExploreResult& result, double seconds) {
@@ -234,6 +283,10 @@ class Explore {
           fmt::format("    stopped after {} of the search with up to {}\n",
                       counted(result.stopped_states, "state"),
                       counted(static_cast<std::uint64_t>(result.rounds_finished), "fault")));
+    if (result.is_stopped && result.samples > 0)
+      print_wrapped(fmt::format("    no property broke in {} with up to {}\n",
+                                counted(result.samples, "random schedule"),
+                                counted(static_cast<std::uint64_t>(result.rounds - 1), "fault")));
     for (const std::string& line : result.coverage_lines())
       print_wrapped(fmt::format("    {}\n", escape_controls(line)));
     for (const scenario::UnmetExpectation& it : result.unmet)
@@ -259,6 +312,9 @@ class Explore {
       print_wrapped(fmt::format("    {:2}  {}\n", ++number, escape_controls(line)));
     for (const std::string& line : split_at(result.violation->why, '\n'))
       print_wrapped(fmt::format("    {}\n", escape_controls(line)));
+    for (const std::string& remark : result.remarks) print_wrapped(fmt::format("    {}\n", remark));
+    for (const std::string& bug : result.known_bugs)
+      print_wrapped(fmt::format("    this schedule needs Kafka's bug {}\n", bug));
     if (!result.is_replayed)
       print_wrapped(
           "    FAILED: replaying this schedule does not reproduce the violation; this is a bug in "
@@ -322,6 +378,10 @@ int explore(const ExploreCommand& command) {
           return std::ranges::count(it.variants, name, &scenario::Variant::name) != 0;
         }))
       return refuse("fencepost explore: no variant is called '" + escape_controls(name) + "'");
+  for (const scenario::Scenario& it : *scenarios)
+    if (command.explains && it.worker_properties.empty())
+      return refuse("fencepost explore: --why explains workers, and " + escape_controls(it.file) +
+                    " has none");
   if (command.is_table) {
     std::optional<std::string> as_version;
     if (!command.as_version.empty()) as_version = command.as_version;
@@ -346,7 +406,7 @@ void add_explore(CLI::App& app, int& exit_code) {
       "--out", command->out, "Write the counterexample of one scenario file to this file");
   CLI::Option* random = explore_app->add_option(
       "--random", command->random, "Sample this many random schedules, beyond the bounds");
-  explore_app->add_option("--seed", command->seed, "Seed for --random")
+  explore_app->add_option("--seed", command->seed, "Seed for random schedules")
       ->check(CLI::NonNegativeNumber);
   explore_app->add_option("--jobs", command->jobs, "Number of parallel processes")
       ->check(CLI::Range(1, 256));
@@ -356,6 +416,11 @@ void add_explore(CLI::App& app, int& exit_code) {
       ->add_flag("--table", command->is_table,
                  "Crash the broker at each point within the last step, and print the outcomes")
       ->excludes(out)
+      ->excludes(random);
+  explore_app
+      ->add_flag("--why", command->explains,
+                 "After a pass, remove each safeguard of the workers in turn, and print the harm")
+      ->excludes("--table")
       ->excludes(random);
   explore_app->add_flag("--strict", command->is_strict, "Fail if a property is not checked")
       ->excludes("--table");

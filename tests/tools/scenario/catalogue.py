@@ -18,6 +18,7 @@ ROOT = Path(__file__).resolve().parents[3]
 MESSAGES = {
     "Loses a record": "has lost the record",
     "Loses a record at a crash": "the next owner loses",
+    "Commits past a record": "the next owner loses",
     "A stale snapshot wins": "is stale",
     "Counts a record twice": "counts the record .* twice",
     "Outputs a record twice": "2 times in topic out",

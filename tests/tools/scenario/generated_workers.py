@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Generates workers: correct ones under every kind of fault, and ones with a known mistake under the
-fault that shows it. `explore` must never blame the first kind, and never pass the second. Every
-third one is also searched with --unreduced, which has to agree.
+"""Generates correct workers, and ones with a known mistake. `explore` must never blame the first kind,
+and never pass the second. Each kind is searched with the default budget. With that budget limited to
+one fault, and with one named fault, it is also searched with --unreduced, which has to agree.
 
 usage: generated_workers.py FENCEPOST [SECONDS]      without SECONDS, each kind is drawn once
 """
@@ -15,7 +15,7 @@ import subprocess
 import sys
 import time
 
-FAULTS = ["actor_crashes", "stalls", "stops", "lost_replies", "held", "held_markers", "clock", "crashes"]
+FAULTS = ["actor_crashes", "stalls", "stops", "lost_replies", "held", "held_markers", "clock", "crashes", "failed_writes"]
 JOINS = [{}, {"assignor": "cooperative_sticky"}, {"protocol": "consumer"}, {"group_instance_id": "$instance"}]
 ABORT, COMMIT = {"end_txn": "abort"}, {"end_txn": "commit"}
 RECOVER = {"recover": "state-$partition"}
@@ -24,6 +24,8 @@ PLAIN_COMMIT = {"offset_commit": {"offsets": "consumed"}}
 
 def transactional(draw, mistake, writes, has_state):
     start, assigned = [], [RECOVER] if has_state else []
+    if mistake == "recovers uncommitted":
+        assigned = [{"recover": {"from": "state-$partition", "isolation": "read_uncommitted"}}]
     callback, name = draw.choice([(assigned, "$partition"), (assigned, "$unique"), (start, "$instance"), (start, "$unique")])
     if mistake in ("no generation", "unstable offsets"):
         callback, name = start, "$unique"
@@ -43,6 +45,8 @@ def transactional(draw, mistake, writes, has_state):
     reaction = {"no rollback": [ABORT, "rewind"], "no rewind": [ABORT, "rollback"], "redoes a commit": [init, "rollback", "rewind"]}
     start_over = [init, *[RECOVER] * has_state, {"seek": "committed"}]
     worker["on_timeout"] = reaction.get(mistake, draw.choice(["retry", "restart", start_over]))
+    errors = {"error without abort": ["rollback", "rewind"], "error without rollback": [ABORT, "rewind"], "error without rewind": [ABORT, "rollback"]}
+    worker["on_error"] = errors.get(mistake, draw.choice([[ABORT, "rollback", "rewind"], "restart", start_over]))
     if mistake == "commits after an abort":
         worker["on_timeout"] = [ABORT, PLAIN_COMMIT]
     return worker, ["fold"] * has_state, flush
@@ -58,8 +62,13 @@ def relay(draw, mistake):
 
 
 def at_least_once(draw, mistake):
-    reaction = "ignore" if mistake else draw.choice(["retry", "restart", "rewind"])
-    return {"on_timeout": reaction}, [], [{"transform": "out-$partition"}, PLAIN_COMMIT]
+    worker = {"on_timeout": draw.choice(["retry", "restart", "rewind"])}
+    worker |= {
+        "ignores a timeout": {"on_timeout": "ignore"},
+        "ignores an error": {"on_error": "ignore"},
+        "commits at close": {"on_error": "restart", "on_revoked": [PLAIN_COMMIT]},
+    }.get(mistake, {})
+    return worker, [], [{"transform": "out-$partition"}, PLAIN_COMMIT]
 
 
 def table(draw, mistake):
@@ -84,12 +93,18 @@ MISTAKES = [
     (snapshots, "no rollback", "lost_replies"),
     (snapshots, "no rewind", "lost_replies"),
     (snapshots, "always aborts", "stalls"),
+    (snapshots, "recovers uncommitted", "actor_crashes"),
+    (snapshots, "error without abort", "failed_writes"),
+    (snapshots, "error without rollback", "failed_writes"),
+    (relay, "error without rewind", "failed_writes"),
     (relay, "no generation", "stalls"),
     (relay, "unstable offsets", "stalls"),
     (relay, "redoes a commit", "lost_replies"),
     (relay, "no rewind", "held"),
     (relay, "commits after an abort", "lost_replies"),
     (at_least_once, "ignores a timeout", "held"),
+    (at_least_once, "ignores an error", "failed_writes"),
+    (at_least_once, "commits at close", "failed_writes"),
     (table, "unguarded", "held"),
     (table, "unguarded", "stalls"),
     (table, "offset first", "actor_crashes"),
@@ -98,37 +113,52 @@ MISTAKES = [
     (table, "no seek", "stops"),
 ]
 KINDS = MISTAKES + [(family, "", fault) for family in (snapshots, relay, at_least_once, table) for fault in FAULTS]
+# A budget, and whether the search is compared with --unreduced.
+MODES = [("default", False), ("default", False), ("one of the default", True), ("named", True)]
 
 
-def scenario(draw, family, mistake, fault, is_small):
+def input_steps(draw, partitions, shape):
+    key = draw.choice(["a", "dXNlcg==", "Zoë, 7@x"])
+    second = {"one record": [], "two keys": [("b", "x=y")], "delete": [(key, None)], "three": [("b", 1), (key, 2)]}.get(shape, [(key, draw.choice([1, 2]))])
+    records = [{"key": name, "value": value} for name, value in [(key, 1), *second]]
+    writes = [{"records": records}] if draw.random() < 0.5 else records
+    first, *others = draw.sample(range(partitions), partitions)
+    steps = [{"to": f"in-{first}", **write} for write in writes] + [{"to": f"in-{other}", "key": "c", "value": 1} for other in others]
+    return {} if shape == "supplied" else {"steps": [{"S.produce": step} for step in steps]}
+
+
+def scenario(draw, kind, mode):
+    """Returns the file, and whether every property can be checked with it."""
+    (family, mistake, fault), (budget, is_small) = kind, mode
     worker, handler, flush = family(draw, mistake)
     consume = {"from": "in-$partition", "max_records": draw.choice([1, 500]), "require_stable": mistake != "unstable offsets"}
     # The steps from `split` on wait for a timer, so a transaction may stay open between rounds.
     split = len(flush) if mistake or is_small else draw.choice([0, 1, len(flush), len(flush)])
     worker |= {"loop": [{"consume": consume}, *handler, *flush[:split]], "on_timer": flush[split:]}
-    partitions = 2 if not is_small and not mistake and fault != "crashes" and draw.random() < 0.25 else 1
-    if split < len(flush) and partitions == 1 and draw.random() < 0.5:
+    partitions = 2 if not is_small and draw.random() < 0.25 else 1
+    # That would be the mistake "commits at close".
+    closes_after_failed_write = family is at_least_once and worker["on_timeout"] == "restart"
+    if split < len(flush) and partitions == 1 and draw.random() < 0.5 and not closes_after_failed_write:
         worker["on_revoked"] = flush[split:]
-    is_alone = fault == "crashes" or (partitions == 2 and draw.random() < 0.7)
+    is_alone = fault == "crashes" or (partitions == 2 and not mistake and (budget != "named" or draw.random() < 0.7))
     worker |= {"instances": 1 if is_alone else 2, "join": {"group": "g", "topics": "in", **draw.choice(JOINS)}}
-    key = draw.choice(["a", "dXNlcg==", "Zoë, 7@x"])
-    second_key, value = draw.choice([(key, 1), (key, 2), *[("b", "x=y"), (key, None)] * (not mistake)])
-    steps = [{"S.produce": {"to": "in-0", "key": key, "value": 1}}, {"S.produce": {"to": f"in-{partitions - 1}", "key": second_key, "value": value}}]
-    if not mistake and (is_small or fault == "crashes"):
-        steps.pop()
+    shapes = ["supplied", "one key", "three"] if mistake else ["one record"] if is_small else ["supplied", "one key", "two keys", "delete"]
+    shape = draw.choice(shapes)
     topics = {name: {"partitions": partitions} for name in ("in", "out", "state", "backup")}
     topics["state"]["cleanup.policy"] = "compact"
+    hides_stale_writes = family in (snapshots, table) and not is_alone and shape in ("one record", "two keys")
+    has_no_place = budget == "named" and family in (at_least_once, table) and fault in ("held_markers", "crashes")
     return {
         "title": f"{family.__name__}, {mistake or 'correct'}",
-        # Before KIP-890, a late request or marker really tears the next transaction of any design.
-        "features": {"transaction.version": 2 if fault.startswith("held") else draw.choice([1, 2])},
+        # Before KIP-890, a late request or marker tears the next transaction of any design. Only the default budget excuses that.
+        "features": {"transaction.version": 2 if budget == "named" and fault.startswith("held") else draw.choice([1, 2])},
         "topics": topics,
         "tables": ["db"],
         "except": ["each_input_is_output_once"] * (family is at_least_once),
         "workers": {"W": worker},
-        "explore": {fault: ["71s"] if fault == "clock" else 1},
-        "steps": steps,
-    }
+        "explore": {fault: ["71s"] if fault == "clock" else 1} if budget == "named" else {"faults": 2 if budget == "default" else 1},
+        **input_steps(draw, partitions, shape),
+    }, not hides_stale_writes and not has_no_place
 
 
 def verdict(fencepost, text, *options):
@@ -136,40 +166,50 @@ def verdict(fencepost, text, *options):
     assert done.returncode in (0, 1), done.stderr
     result = json.loads(done.stdout)
     assert result.get("replayed", True), result["scenario"]
-    assert ("broken" in result) == (done.returncode == 1), result
-    return result
+    return result | {"passes": done.returncode == 0}
 
 
-def check(fencepost, text, mistake, is_compared):
+def check(fencepost, text, mistake, is_compared, is_checked):
     result = verdict(fencepost, text)
     assert ("broken" in result) == bool(mistake), "\n".join([*result.get("schedule", []), result.get("why", "it passes")])
     if is_compared:
         whole = verdict(fencepost, text, "--unreduced")
-        for key in ("ok", "tried", "unreached", "waits_for_timeout"):
-            assert whole.get(key) == result.get(key), (whole, result)
-        # Only instances that nothing tells apart are certain to be reduced.
-        is_symmetric = '"instances": 2' in text and "$instance" not in text and '"consumer"' not in text
-        assert mistake or whole["states"] >= result["states"] + is_symmetric, (whole, result)
+        for key in ("ok", "passes", "tried", "unreached", "never_reached", "waits_for_timeout"):
+            assert whole.get(key) == result.get(key), (key, whole, result)
+        assert mistake or whole["states"] > result["states"], (whole, result)
+    assert result["passes"] == (is_checked and not mistake), result
+
+
+def quick_mode(draw, kind):
+    """A pass with the default budget takes the longest, so each family gets it once."""
+    if kind[1] or kind[2] == "stalls":
+        return MODES[0]
+    return "named", draw.random() < 0.4
 
 
 def main():
     fencepost, seconds = sys.argv[1], float(sys.argv[2]) if sys.argv[2:] else None
     first, deadline = int(os.environ.get("FENCEPOST_SEED", "1")), time.monotonic() + (seconds or 0)
+    plan = list(itertools.product(KINDS, MODES if seconds else [None]))
+    random.Random(0).shuffle(plan)
     counts = collections.Counter()
     for seed in itertools.count(first):
-        if time.monotonic() > deadline if seconds else seed == first + len(KINDS):
+        if time.monotonic() > deadline if seconds else seed == first + len(plan):
             break
-        family, mistake, fault = KINDS[seed * 7 % len(KINDS)]
-        is_compared = seed % 3 == 0
-        text = json.dumps(scenario(random.Random(seed), family, mistake, fault, is_compared))
+        draw = random.Random(seed)
+        kind, mode = plan[seed % len(plan)]
+        mode = mode or quick_mode(draw, kind)
+        file, is_checked = scenario(draw, kind, mode)
+        text = json.dumps(file)
         try:
-            check(fencepost, text, mistake, is_compared)
-            counts["wrong" if mistake else "correct"] += 1
-            counts["compared"] += is_compared
+            check(fencepost, text, kind[1], mode[1], is_checked)
+            counts["wrong" if kind[1] else "correct"] += 1
+            counts["compared"] += mode[1]
+            counts[mode[0]] += 1
         except AssertionError as error:
             counts["failed"] += 1
             print(f"FAIL FENCEPOST_SEED={seed}\n{text}\n{error}\n", flush=True)
-    print(f"{counts['correct']} correct, {counts['wrong']} wrong, {counts['compared']} also with --unreduced")
+    print(f"{counts['correct']} correct, {counts['wrong']} wrong, {counts['default']} with the default budget, {counts['compared']} also with --unreduced")
     print(f"{counts['correct'] + counts['wrong']} passed, {counts['failed']} failed, 0 skipped")
     sys.exit(1 if counts["failed"] else 0)
 

@@ -60,6 +60,31 @@ CutTable table_of(const Scenario& scenario, const std::string& variant) {
   return cut_table(scenario, *at, std::nullopt);
 }
 
+// Visits every state that the choices lead to, and checks that equal keys offer equal kinds of
+// move.
+struct WorkerWalk {
+  std::vector<Choice> (Execution::*choices)() const;
+  std::map<std::uint64_t, std::multiset<std::tuple<ChoiceKind, TurnKind, int, int>>> offers = {};
+  std::set<std::uint64_t> idle = {};
+
+  void visit(const Execution& execution) {
+    decltype(offers)::mapped_type offer;
+    for (const Choice& choice : execution.choices()) {
+      const Turn turn = choice.turn.value_or(Turn{});
+      offer.emplace(choice.kind, turn.kind, turn.partition, turn.records);
+    }
+    const auto [known, is_new] = offers.emplace(execution.digest(), offer);
+    if (!offer.empty()) REQUIRE((known->second == offer));  // a cycle ends a schedule
+    if (!is_new) return;
+    if (offer.empty()) idle.insert(execution.digest());
+    for (const Choice& choice : (execution.*choices)()) {
+      Execution next(execution);
+      next.take(choice);
+      visit(next);
+    }
+  }
+};
+
 using Values = std::vector<std::string>;
 
 }  // namespace
@@ -166,6 +191,31 @@ TEST_CASE("A world in which a request is held is not copied", "[tools][explore]"
   Ground ground(scenario);
   const Execution held = ground.execution({{ChoiceKind::step, 0}, {ChoiceKind::hold, 0}});
   CHECK_FALSE(held.can_be_copied());
+}
+
+TEST_CASE("Forced moves leave out no state in which workers come to rest", "[tools][explore]") {
+  const std::string assignor = GENERATE("range", "cooperative_sticky");
+  const Scenario scenario = parsed(R"(
+title: A design whose result depends on the order
+topics: {in: {}, state: {}}
+except: [snapshots_fold_their_input]
+explore: {stalls: 1}
+workers:
+  W:
+    instances: 2
+    on_assigned: [recover: state-$partition]
+    loop: [consume: in-$partition, fold, snapshot: state-$partition, offset_commit: {offsets: consumed}]
+    join: {group: g, topics: in, assignor: )" +
+                                   assignor + "}\n");
+  Ground ground(scenario);
+  ground.limits.is_reduced = true;
+  WorkerWalk whole{&Execution::choices};
+  WorkerWalk reduced{&Execution::sufficient_choices};
+  whole.visit(ground.execution({}));
+  reduced.visit(ground.execution({}));
+  CHECK(reduced.idle == whole.idle);
+  CHECK(whole.idle.size() > 3);
+  CHECK(reduced.offers.size() < whole.offers.size());
 }
 
 // ---- the table of cuts

@@ -81,12 +81,13 @@ Move Playthrough::move_of(const Choice& choice) {
     case ChoiceKind::hold:
       return actor_move(choice, "hold", "the request is delayed");
     case ChoiceKind::hold_markers:
-      return actor_move(choice, "hold_markers", "its markers are delayed");
+      return markers_move(choice);
     case ChoiceKind::lose_reply:
       return actor_move(choice, "lose_reply", "the response is lost");
     case ChoiceKind::actor_crash:
       return actor_move(choice, "actor_crash", "then the process crashes");
     case ChoiceKind::crash:
+    case ChoiceKind::crash_unreplicated:
       return cut_move(choice);
     case ChoiceKind::crash_now:
       return with_disk_loss(
@@ -102,6 +103,7 @@ Move Playthrough::move_of(const Choice& choice) {
     case ChoiceKind::rebalance:
       return actor_move(choice, "rebalance", "others move while it waits");
     case ChoiceKind::lose_request:
+    case ChoiceKind::fail:
     case ChoiceKind::stall:
     case ChoiceKind::stop:
       break;
@@ -116,6 +118,14 @@ Move Playthrough::actor_move(const Choice& choice, const std::string& kind,
   if (fault.empty()) return move;
   move.id += " " + kind;
   move.text += ", but " + fault;
+  return move;
+}
+
+Move Playthrough::markers_move(const Choice& choice) {
+  if (choice.broker_id == 0) return actor_move(choice, "hold_markers", "its markers are delayed");
+  Move move = actor_move(choice, "hold_markers",
+                         fmt::format("its markers for broker {} are delayed", choice.broker_id));
+  move.id += fmt::format(" {}", choice.broker_id);
   return move;
 }
 

@@ -44,6 +44,7 @@ class Playthrough {
   Move move_of(const scenario::Choice& choice);
   Move actor_move(const scenario::Choice& choice, const std::string& kind,
                   const std::string& fault);
+  Move markers_move(const scenario::Choice& choice);
   Move cut_move(const scenario::Choice& choice);
   [[nodiscard]] Move release_move(const scenario::Choice& choice) const;
   [[nodiscard]] Move barrier_move(const scenario::Choice& choice) const;

@@ -30,8 +30,11 @@ enum class ChoiceKind {
   stall,         // a worker is silent until its group evicts it
   stop,          // a worker shuts down cleanly
   rebalance,     // an actor begins to join, and the others move while it waits
+  fail,          // the next write of a worker is refused, and has no effect
+  // The next write of an actor; the leader acknowledges it, and crashes before a follower has it.
+  crash_unreplicated,
 };
-constexpr std::size_t choice_kinds = static_cast<std::size_t>(ChoiceKind::rebalance) + 1;
+constexpr std::size_t choice_kinds = static_cast<std::size_t>(ChoiceKind::crash_unreplicated) + 1;
 
 struct Choice {
   ChoiceKind kind = ChoiceKind::step;
@@ -40,7 +43,7 @@ struct Choice {
   // Of a crash: where, how many such moments of the step pass before, and what it leaves.
   std::string point = {};
   std::string subject = {};
-  int broker_id = 0;
+  int broker_id = 0;  // also of delayed markers, where 0 stands for the first to be sent
   int skip = 0;
   minibroker::sim::Unsynced unsynced = minibroker::sim::Unsynced::kept;
   std::optional<Turn> turn = {};  // of a worker

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "minibroker/base/internal_topics.h"
+
 namespace fencepost::scenario {
 
 namespace {
@@ -34,6 +36,35 @@ bool has_failed_over(const Scene& scene) {
          std::ranges::none_of(scene.view().partitions, is_unsettled);
 }
 
+// The brokers to which markers may be sent next. The first gets its request first, and is called 0.
+std::set<int> marker_receivers(const ClusterView& view) {
+  std::set<int> leaders;
+  for (const minibroker::TransactionState& transaction : view.transactions)
+    for (const minibroker::PartitionState& log : view.partitions)
+      if (log.leader_id > 0 && is_unfinished(transaction) &&
+          std::ranges::count(transaction.partitions,
+                             to_string(TopicPartition{log.topic, log.index})) != 0)
+        leaders.insert(log.leader_id);
+  if (!leaders.empty()) leaders.erase(leaders.begin());
+  leaders.insert(0);
+  return leaders;
+}
+
+void delay_markers(MoveSource& mover, Scene& scene, Taken& taken) {
+  const int broker_id = taken.choice.broker_id;
+  scene.cluster.faults().add(
+      {.name = taken.hold,
+       .api_key = ApiKey::write_txn_markers,
+       .to_broker = broker_id == 0 ? std::nullopt : std::optional(broker_id)});
+  mover.take(scene, taken);
+  if (scene.cluster.held_count(taken.hold) != 0) {
+    if (broker_id != 0) scene.program.coverage().milestones.insert(Milestone::split_markers);
+  } else if (taken.choice.turn || broker_id != 0) {
+    // Nobody would release later markers. A script's first ones stay held for the course's answers.
+    scene.cluster.faults().remove(std::exchange(taken.hold, {}));
+  }
+}
+
 void end_delay(Scene& scene, Taken& taken) {
   const HeldMessage held = scene.held.at(static_cast<std::size_t>(taken.choice.index));
   scene.note_reconfiguration(*held.step);
@@ -58,13 +89,21 @@ Duration time_to_return(const Program& program) {
          std::chrono::seconds(1);
 }
 
-void add_request_faults(const Step& step, const Choice& move, std::vector<Choice>& faults) {
+void add_request_faults(const Scene& scene, const Step& step, const Choice& move,
+                        std::vector<Choice>& faults) {
   if (!step.lose_reply) {
     faults.push_back(move.with(ChoiceKind::hold));
     faults.push_back(move.with(ChoiceKind::lose_reply));
   }
   if (step.verb->transaction == Transaction::ends)
-    faults.push_back(move.with(ChoiceKind::hold_markers));
+    for (const int broker_id : marker_receivers(scene.view()))
+      faults.emplace_back(move.with(ChoiceKind::hold_markers)).broker_id = broker_id;
+  if (step.arguments.integer("acks") < 0 || !scene.program.is_ordinary()) return;
+  const auto* log = scene.view().log_or_table(step.arguments.partitions("to").front());
+  if (log == nullptr || log->in_sync_replicas.size() < 2) return;
+  Choice& crash = faults.emplace_back(move.with(ChoiceKind::crash_unreplicated));
+  crash.point = "before_replication";
+  crash.broker_id = log->leader_id;
 }
 
 void ClusterMoves::add_moves(const Scene& scene, std::vector<Choice>& moves) const {
@@ -89,7 +128,7 @@ void ClusterMoves::add_faults(const Scene& scene, std::span<const Choice>,
 void ClusterMoves::take(Scene& scene, Taken& taken) {
   const Choice& choice = taken.choice;
   if (choice.kind == ChoiceKind::restart) return restart(scene, choice.index);
-  if (choice.kind == ChoiceKind::crash_now) return crash(scene, taken);
+  if (choice.kind == ChoiceKind::crash_now) return crash(scene, taken, key_of_crash(scene, choice));
   if (choice.kind != ChoiceKind::clock) return end_delay(scene, taken);
   taken.passed = scene.limits.clock.at(static_cast<std::size_t>(choice.index));
   scene.stepper().pass_time(taken.passed);
@@ -99,11 +138,11 @@ void ClusterMoves::accompany(MoveSource& mover, Scene& scene, Taken& taken) {
   using enum ChoiceKind;
   const ChoiceKind kind = taken.choice.kind;
   if (kind == ChoiceKind::crash) return crash_at_cut_point(mover, scene, taken);
+  if (kind == crash_unreplicated) return crash_before_replication(mover, scene, taken);
   if (kind == hold || kind == hold_markers)
     taken.hold = (kind == hold ? "late-" : "markers-") +
                  std::to_string(scene.budget.spent_on(hold) + scene.budget.spent_on(hold_markers));
-  if (kind == hold_markers)
-    scene.cluster.faults().add({.name = taken.hold, .api_key = ApiKey::write_txn_markers});
+  if (kind == hold_markers) return delay_markers(mover, scene, taken);
   mover.take(scene, taken);
 }
 
@@ -128,9 +167,31 @@ void ClusterMoves::crash_at_cut_point(MoveSource& mover, Scene& scene, Taken& ta
   scene.crashed_brokers.insert(choice.broker_id);
 }
 
-void ClusterMoves::crash(Scene& scene, Taken& taken) {
+// The links heal only after the failover, or the followers would still get the write.
+void ClusterMoves::crash_before_replication(MoveSource& mover, Scene& scene, Taken& taken) {
+  const std::uint64_t key = key_of_crash(scene, taken.choice);
+  const auto party = [](int id) {
+    return minibroker::sim::parse_party("broker-" + std::to_string(id));
+  };
+  const int leader = taken.choice.broker_id;
+  for (const int other : scene.cluster.broker_ids())
+    if (other != leader) scene.cluster.cut(party(leader), party(other), scene.stage.now());
+  mover.take(scene, taken);
+  scene.observe();
+  // A leader that is cut off cannot verify the first write of a transaction, and does not append
+  // it.
+  for (const minibroker::PartitionState& log : scene.view().partitions)
+    if (log.log_end_offset > log.high_watermark && !minibroker::is_internal_topic(log.topic))
+      scene.program.coverage().milestones.insert(Milestone::unreplicated_write);
+  crash(scene, taken, key);
+  scene.stage.world().settle();
+  scene.stepper().pass_time(time_to_return(scene.program));
+  scene.cluster.heal_all(scene.stage.now());
+}
+
+void ClusterMoves::crash(Scene& scene, Taken& taken, std::uint64_t key) {
   const Choice& choice = taken.choice;
-  crashes_.push_back(key_of_crash(scene, choice));
+  crashes_.push_back(key);
   taken.is_crashed = scene.cluster.crash(choice.broker_id, choice.unsynced, scene.stage.now());
   CHECK(taken.is_crashed);
   scene.crashed_brokers.insert(choice.broker_id);

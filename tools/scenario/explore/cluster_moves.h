@@ -25,7 +25,8 @@ class ClusterMoves final : public MoveSource {
 
  private:
   void crash_at_cut_point(MoveSource& mover, Scene& scene, Taken& taken);
-  void crash(Scene& scene, Taken& taken);
+  void crash_before_replication(MoveSource& mover, Scene& scene, Taken& taken);
+  void crash(Scene& scene, Taken& taken, std::uint64_t key);
   void restart(Scene& scene, int broker_id);
 
   // For each crash that no restart has followed yet, the key of its state and its moment. They
@@ -34,7 +35,8 @@ class ClusterMoves final : public MoveSource {
 };
 
 // Appends the faults that can strike the request of `step`, which `move` would send.
-void add_request_faults(const Step& step, const Choice& move, std::vector<Choice>& faults);
+void add_request_faults(const Scene& scene, const Step& step, const Choice& move,
+                        std::vector<Choice>& faults);
 // How long a crashed broker stays away: until its previous session has expired.
 Duration time_to_return(const Program& program);
 

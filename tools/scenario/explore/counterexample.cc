@@ -231,13 +231,31 @@ bool has_held_nothing(const Execution& execution, const std::string& hold) {
   });
 }
 
+std::string hold_markers_text(const Taken& taken) {
+  if (taken.hold.empty()) return "";
+  const int broker_id = taken.choice.broker_id;
+  return "  - hold: {api: WriteTxnMarkers, " +
+         (broker_id == 0 ? "" : "broker: " + std::to_string(broker_id) + ", ") +
+         "as: " + taken.hold + "}\n";
+}
+
+std::string unreplicated_text(const Program& program, const Execution& execution, int leader,
+                              const std::string& write) {
+  std::vector<std::string> others;
+  for (const int id : execution.cluster().broker_ids())
+    if (id != leader) others.push_back("broker-" + std::to_string(id));
+  return "  - partition: {between: broker-" + std::to_string(leader) +
+         ", and: " + flow(list_node(others)) + "}\n" + write +
+         "  - crash: " + std::to_string(leader) +
+         "\n  - clock.advance: " + duration_text(time_to_return(program)) + "\n  - heal:\n";
+}
+
 std::string worker_turn_text(const Execution& execution, const Taken& taken) {
   const ChoiceKind kind = taken.choice.kind;
   std::string text;
-  if (kind == ChoiceKind::hold_markers && !taken.hold.empty())
-    text = "  - hold: {api: WriteTxnMarkers, as: " + taken.hold + "}\n";
+  if (kind == ChoiceKind::hold_markers) text = hold_markers_text(taken);
   if (kind == ChoiceKind::crash && taken.is_crashed) text = crash_text(taken.choice);
-  text += "  - " + turn_text(execution.workers(), *taken.choice.turn);
+  text += "  - " + turn_text(execution.workers(), *taken.choice.turn, kind == ChoiceKind::fail);
   if (!taken.lines.empty()) text += "  # " + escape_controls(taken.lines.front());
   if (kind == ChoiceKind::hold) text += "\n    hold: " + taken.hold;
   return text + (kind == ChoiceKind::lose_reply ? "\n    lose_reply: true\n" : "\n");
@@ -249,9 +267,11 @@ std::string taken_text(const Program& program, const Execution& execution, const
   switch (choice.kind) {
     case ChoiceKind::lose_request:
       return "  # The request held as " + taken.hold + " never arrives.\n";
+    case ChoiceKind::fail:
     case ChoiceKind::stall:
     case ChoiceKind::stop:
       break;
+    case ChoiceKind::crash_unreplicated:
     case ChoiceKind::rebalance:
     case ChoiceKind::step:
     case ChoiceKind::barrier:
@@ -263,8 +283,7 @@ std::string taken_text(const Program& program, const Execution& execution, const
              (taken.is_crashed ? "  - " + taken.step->actor + ".crash:\n" : "");
     case ChoiceKind::hold_markers:
       if (has_held_nothing(execution, taken.hold)) return step_text(program, taken);
-      return "  - hold: {api: WriteTxnMarkers, as: " + taken.hold + "}\n" +
-             step_text(program, taken);
+      return hold_markers_text(taken) + step_text(program, taken);
     case ChoiceKind::crash:
       return taken.is_crashed ? crash_text(taken.choice) + step_text(program, taken)
                               : step_text(program, taken);
@@ -287,7 +306,12 @@ std::string taken_text(const Program& program, const Execution& execution, const
 std::string counterexample_text(const Program& program, const Execution& execution,
                                 const std::optional<std::string>& as_version) {
   std::string text = header(program, execution, as_version);
-  for (const Taken& taken : execution.history()) text += taken_text(program, execution, taken);
+  for (const Taken& taken : execution.history()) {
+    const std::string steps = taken_text(program, execution, taken);
+    text += taken.choice.kind == ChoiceKind::crash_unreplicated
+                ? unreplicated_text(program, execution, taken.choice.broker_id, steps)
+                : steps;
+  }
   if (execution.violation()->property == requirement_name)
     text += "    harm: " + scalar(execution.violation()->why) + "\n";
   if (!needs_ending(execution)) return text;
@@ -306,7 +330,9 @@ std::vector<std::string> schedule_lines(const Program& program, const Execution&
     std::string line;
     if (choice.turn) {
       lines.insert(lines.end(), taken.lines.begin(), taken.lines.end());
-      if (choice.kind != ChoiceKind::crash && choice.kind != ChoiceKind::hold_markers) continue;
+      if (choice.kind != ChoiceKind::crash && choice.kind != ChoiceKind::hold_markers &&
+          choice.kind != ChoiceKind::crash_unreplicated)
+        continue;
       line = "in that turn:";
     }
     if (taken.step != nullptr) {
@@ -323,7 +349,14 @@ std::vector<std::string> schedule_lines(const Program& program, const Execution&
       line = "broker " + std::to_string(choice.index) + " restarts";
     if (choice.kind == ChoiceKind::clock) line = duration_text(taken.passed) + " pass";
     if (choice.kind == ChoiceKind::hold) line += "  held as " + taken.hold;
-    if (choice.kind == ChoiceKind::hold_markers) line += "  its markers held as " + taken.hold;
+    if (choice.kind == ChoiceKind::hold_markers)
+      line +=
+          "  its markers " +
+          (choice.broker_id == 0 ? "" : "for broker " + std::to_string(choice.broker_id) + " ") +
+          "held as " + taken.hold;
+    if (choice.kind == ChoiceKind::crash_unreplicated)
+      line += "  broker " + std::to_string(choice.broker_id) +
+              " crashes before a follower has the write";
     if (choice.kind == ChoiceKind::lose_reply) line += "  its response is lost";
     if (choice.kind == ChoiceKind::crash)
       line += "  broker " + std::to_string(choice.broker_id) + " crashes at " + choice.point;

@@ -9,6 +9,7 @@ void SearchCoverage::note(const std::string& property, const PropertyMonitor& mo
                           bool is_end) {
   const Evidence evidence = monitor.evidence();
   if (evidence.judged.count > 0) judged.insert(property);
+  if (evidence.has_second_write) milestones.insert(Milestone::second_write);
   if (evidence.is_bypassed) bypassed.insert(property);
   if (!evidence.unreadable.empty() && (is_end || monitor.is_always()))
     note_unreadable(property, escape_controls(evidence.unreadable));
@@ -24,7 +25,8 @@ void SearchCoverage::note_unreadable(const std::string& property, const std::str
 void SearchCoverage::add(const SearchCoverage& other) {
   faults.insert(other.faults.begin(), other.faults.end());
   reached.insert(other.reached.begin(), other.reached.end());
-  has_waited |= other.has_waited;
+  milestones.insert(other.milestones.begin(), other.milestones.end());
+  known_bugs.insert(other.known_bugs.begin(), other.known_bugs.end());
   judged.insert(other.judged.begin(), other.judged.end());
   bypassed.insert(other.bypassed.begin(), other.bypassed.end());
   for (const auto& [property, reason] : other.unreadable) note_unreadable(property, reason);
@@ -36,9 +38,7 @@ std::vector<ExploredFault> explored_faults(const ExploreBounds& bounds,
   std::vector<ExploredFault> faults;
   for (const FaultKind& kind : fault_kinds) {
     const bool has_budget = kind.limit(bounds) > 0;
-    if (kind.needs == FaultKind::Needs::workers && !has_workers &&
-        bounds.stalls + bounds.stops == 0)
-      continue;
+    if (kind.needs == FaultKind::Needs::workers && !has_workers && !has_budget) continue;
     if (kind.needs == FaultKind::Needs::several_members && !has_several_members) continue;
     faults.push_back({kind.key, kind.plural, has_budget, coverage.faults.contains(kind.choice)});
   }

@@ -11,6 +11,16 @@
 
 namespace fencepost::scenario {
 
+// Situations that a design has to meet before its pass means much.
+enum class Milestone {
+  wait,      // a worker could go on only after a timeout
+  handover,  // a partition was assigned after some input had been consumed
+  two_owners,
+  second_write,
+  split_markers,
+  unreplicated_write,
+};
+
 // It holds nothing that depends on the order of the search, such as a count along one path.
 struct SearchCoverage {
   std::set<ChoiceKind> faults;  // that took effect in some schedule
@@ -19,7 +29,8 @@ struct SearchCoverage {
   std::set<std::string> bypassed;
   std::map<std::string, std::string> unreadable;
   std::set<Place> reached;  // the steps that ran
-  bool has_waited = false;  // a worker could go on only after a timeout
+  std::set<Milestone> milestones;
+  std::set<std::string> known_bugs;  // of Kafka, for which a violation was excused
 
   // `is_end`: the schedule is over.
   void note(const std::string& property, const PropertyMonitor& monitor, bool is_end);

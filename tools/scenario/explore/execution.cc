@@ -25,6 +25,7 @@ Execution::Execution(Program& program, const FaultLimits& limits,
     : scene_(program, limits, cluster, start),
       workers_(program),
       script_(program, start),
+      forced_(std::make_shared<const ForcedMoves>(program)),
       past_{start} {
   connect_parts();
   look_for_cycle();
@@ -35,6 +36,7 @@ Execution::Execution(const Execution& other)
       workers_(other.workers_),
       script_(other.script_),
       cluster_(other.cluster_),
+      forced_(other.forced_),
       past_(other.past_) {
   CHECK(other.can_be_copied());
   connect_parts();
@@ -85,6 +87,17 @@ std::vector<Choice> Execution::choices() const {
   return list;
 }
 
+std::vector<Choice> Execution::sufficient_choices() const {
+  std::vector<Choice> all = choices();
+  if (!scene_.limits.is_reduced || !is_calm()) return all;
+  const bool are_workers_alone = scene_.budget.is_spent() && script_.has_ended(scene_);
+  for (const Choice& move : all)
+    if (forced_->supplies_input(move) ||
+        (are_workers_alone && forced_->is_private_step(move, scene_, workers())))
+      return {move};
+  return all;
+}
+
 MoveSource& Execution::source_of(const Choice& choice) {
   if (choice.turn) return workers_;
   if (is_of_cluster(choice.kind)) return cluster_;
@@ -106,6 +119,7 @@ void Execution::take(const Choice& choice) {
   if (!past_.keeps_details) taken.answer.reset();
   past_.history.push_back(std::move(taken));
   ++scene_.moves_taken;
+  if (is_fault(choice.kind)) past_.keys.clear();
   look_for_cycle();
 }
 
@@ -121,9 +135,6 @@ std::vector<std::string> Execution::take_trace() {
 std::uint64_t Execution::key_of_sources() const {
   Digest key;
   for (const MoveSource* source : sources()) source->add_key(scene_, key);
-  // Once the budget is spent, it does not matter on what.
-  if (!has_cycles() || !scene_.limits.is_reduced || !scene_.budget.is_spent())
-    scene_.budget.add_key(key);
   if (scene_.limits.steps) key.add(scene_.moves_taken);
   return key.value();
 }
@@ -141,7 +152,7 @@ void Execution::look_for_cycle() {
           name, "a schedule was cut off after 2000 turns; give the workers less input");
 }
 
-std::uint64_t Execution::digest() const {
+Digest Execution::digest_without_budget() const {
   Digest digest;
   for (const auto& [name, property] : scene_.properties) property.add_memory(digest);
   if (scene_.budget.allows({ChoiceKind::crash}) &&
@@ -150,14 +161,31 @@ std::uint64_t Execution::digest() const {
   if (has_cycles()) {
     digest.add(static_cast<std::int64_t>(past_.keys.back()));
     if (!scene_.limits.is_reduced) add_cluster(digest, scene_);
-    return digest.value();
+    return digest;
   }
   digest.add(static_cast<std::int64_t>(key_of_sources()));
   add_cluster(digest, scene_);
   add_transaction_ages(digest, scene_);
   script_.add_ages(scene_, digest);
   add_age(digest, now() - past_.start);
+  return digest;
+}
+
+std::uint64_t Execution::digest() const {
+  Digest digest = digest_without_budget();
+  digest.add(has_cycles() ? scene_.budget.key_of_rest() : scene_.budget.key());
   return digest.value();
+}
+
+std::vector<std::uint64_t> Execution::covering_digests() const {
+  const Digest state = digest_without_budget();
+  std::vector<std::uint64_t> digests;
+  for (const std::int64_t budget : scene_.budget.keys_with_more_left()) {
+    Digest whole = state;
+    whole.add(budget);
+    digests.push_back(whole.value());
+  }
+  return digests;
 }
 
 void Execution::finish() {

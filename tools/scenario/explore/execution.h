@@ -3,6 +3,7 @@
 #pragma once
 
 #include "tools/scenario/explore/cluster_moves.h"
+#include "tools/scenario/explore/forced_moves.h"
 #include "tools/scenario/explore/script_moves.h"
 #include "tools/scenario/explore/worker_moves.h"
 
@@ -29,9 +30,13 @@ class Execution {
   // What can happen now but for crashes in a step, whose moments only the step itself shows. Empty
   // at the end of the schedule.
   std::vector<Choice> choices() const;
+  // Those of them that a reduced search has to try.
+  std::vector<Choice> sufficient_choices() const;
   void take(const Choice& choice);
   // Equal in two states from which the same can happen.
   std::uint64_t digest() const;
+  // The digests of this state with more faults left. All that can happen here can happen there.
+  std::vector<std::uint64_t> covering_digests() const;
   // The end of a schedule: brokers come back, links heal, and what can be decided is.
   void finish();
   // The first of the `always` properties that has broken; after finish() of all.
@@ -74,7 +79,7 @@ class Execution {
     Instant start;
     std::vector<Taken> history = {};
     std::vector<minibroker::sim::Moment> moments = {};
-    std::vector<std::uint64_t> keys = {};  // of its states, if they can repeat
+    std::vector<std::uint64_t> keys = {};  // of its states since the last fault, if they can repeat
     bool is_cut_off = false;               // the state has come before, or the schedule is too long
     std::optional<Ending> ending = {};
     bool keeps_details = true;
@@ -88,6 +93,7 @@ class Execution {
   bool has_cycles() const { return scene_.program.has_workers(); }
   bool keep_urgent(std::vector<Choice>& moves) const;
   std::uint64_t key_of_sources() const;
+  Digest digest_without_budget() const;
   void look_for_cycle();
   std::vector<std::string> take_trace();
 
@@ -95,6 +101,7 @@ class Execution {
   WorkerMoves workers_;
   ScriptMoves script_;
   ClusterMoves cluster_;
+  std::shared_ptr<const ForcedMoves> forced_;
   Past past_;
 };
 

@@ -3,11 +3,13 @@
 #include "protocol/base/text.h"
 #include "tools/scenario/explore/counterexample.h"
 #include "tools/scenario/explore/jobs.h"
+#include "tools/scenario/explore/known_bugs.h"
 #include "tools/scenario/explore/samples.h"
+#include "tools/scenario/explore/several_brokers.h"
 #include "tools/scenario/explore/shorten.h"
+#include "tools/scenario/explore/summary.h"
 #include "tools/scenario/parse/parser.h"
 #include "tools/scenario/run/engine.h"
-#include "tools/scenario/verdict/property_verdict.h"
 
 namespace fencepost::scenario {
 
@@ -19,7 +21,9 @@ class Explorer {
       : options_(options),
         program_(scenario, variant),
         settings_(cluster_settings(scenario, variant, options.as_version, std::nullopt)),
-        cluster_(make_cluster(settings_)) {
+        cluster_(make_cluster(settings_)),
+        limits_(FaultLimits::of(program_.bounds())) {
+    limits_.may_scripts_run_out = options.may_scripts_run_out;
     result_.variant = variant.name;
     if (scenario.explore) {
       const auto at = scenario.explore->breaks.find(variant.name);
@@ -29,49 +33,110 @@ class Explorer {
   }
 
   ExploreResult run() {
-    FaultLimits limits = FaultLimits::of(program_.bounds());
-    limits.may_scripts_run_out = options_.may_scripts_run_out;
     result_.has_workers = program_.has_workers();
-    result_.rounds = limits.all + 1;
-    if (options_.random != 0) {
-      result_.rounds = 1;
-      sample(limits);
-    } else {
-      limits.is_reduced = options_.is_reduced;
-      const int fault_limit = limits.all;
-      for (limits.all = 0; limits.all <= fault_limit; ++limits.all)
-        if (!run_round(limits)) break;
-      if (result_.rounds_finished == result_.rounds) name_unanswered();
+    if (options_.random != 0)
+      sample_beyond_bounds();
+    else
+      run_rounds();
+    if (is_complete() && options_.random == 0) {
+      name_unanswered();
+      if (const std::optional<Scenario> larger = on_several_brokers(program_, coverage_))
+        add_search_of(*larger);
     }
     const bool has_result = result_.rounds_finished > 0 || options_.random != 0;
-    if (has_result && !result_.violation && result_.failure.empty()) describe_coverage();
+    if (has_result && !result_.violation && result_.failure.empty())
+      summarize_search(ground(), coverage_, options_.as_version, result_);
     return std::move(result_);
   }
 
  private:
-  // False when there is no need of another one.
-  bool run_round(const FaultLimits& limits) {
-    const Ground ground{program_, limits, cluster_, settings_.start, !program_.has_workers()};
-    const RoundResult round = run_in_jobs(
-        ground, options_.jobs, [this, round = limits.all](const SearchProgress& progress) {
-          return !options_.go_on ||
-                 options_.go_on(result_.variant, round, result_.rounds, progress);
-        });
-    return take(round, limits);
+  bool is_complete() const { return result_.rounds_finished == result_.rounds; }
+
+  Ground ground() {
+    Ground it{program_, limits_, cluster_, settings_.start, {!program_.has_workers()}};
+    // An expectation is reported with its number of schedules.
+    const bool counts_schedules =
+        it.goal.seeks_shortest ||
+        std::ranges::any_of(program_.scenario().steps,
+                            [](const Step& step) { return step.expect.has_value(); });
+    if (limits_.is_reduced && !counts_schedules) it.goal.earlier_states = &states_;
+    if (program_.bounds().is_default)
+      it.goal.is_excused = [this](const Schedule& schedule) {
+        const std::string bug = known_bug_in(schedule, ground(), settings_);
+        if (!bug.empty()) program_.coverage().known_bugs.insert(bug);
+        return !bug.empty();
+      };
+    return it;
   }
 
-  void sample(const FaultLimits& bounds) {
-    const FaultLimits limits = beyond(bounds);
+  Search::GoOn go_on(int round) const {
+    return [this, round](const SearchProgress& progress) {
+      return !options_.go_on || options_.go_on(result_.variant, round, result_.rounds, progress);
+    };
+  }
+
+  void run_rounds() {
+    result_.rounds = limits_.all + 1;
+    limits_.is_reduced = options_.is_reduced;
+    if (!ground().goal.seeks_shortest && limits_.is_reduced && !sample_if_large()) return;
+    for (limits_.all = result_.rounds_finished; !is_complete(); ++limits_.all)
+      if (!take(run_in_jobs(ground(), options_.jobs, go_on(limits_.all)))) return;
+  }
+
+  // The round without faults shows the size. One process does this, so that the result is the same
+  // for all jobs. False when the search has ended.
+  bool sample_if_large() {
+    constexpr std::uint64_t small_states_max = 1000;
+    constexpr std::uint64_t samples_per_round = 200;
+    limits_.all = 0;
+    bool is_large = false;
+    const RoundResult first = run_in_jobs(ground(), 1, [&](const SearchProgress& progress) {
+      is_large = progress.states > small_states_max;
+      return !is_large && go_on(0)(progress);
+    });
+    if (!is_large || first.all.found) return take(first);
+    limits_.all = limits_.most_faults();
     const RoundResult samples =
-        run_samples({program_, limits, cluster_, settings_.start}, options_.random, options_.seed,
-                    options_.jobs, [this](const SearchProgress& progress) {
-                      return !options_.go_on || options_.go_on(result_.variant, 0, 1, progress);
-                    });
+        run_samples(ground(), samples_per_round * static_cast<std::uint64_t>(result_.rounds),
+                    options_.seed, 1, go_on(limits_.all));
+    result_.samples = samples.all.schedules;
+    result_.is_stopped = samples.all.is_stopped;
+    if (samples.all.found) return take(samples);
+    program_.coverage() = {};  // the summary is about the rounds that were finished
+    return !result_.is_stopped;
+  }
+
+  void sample_beyond_bounds() {
+    result_.rounds = 1;
+    limits_ = beyond(limits_);
+    Ground all = ground();
+    all.goal.seeks_shortest = true;
+    const RoundResult samples =
+        run_samples(all, options_.random, options_.seed, options_.jobs, go_on(0));
     // Each sample counts, whether the others were run or not.
     result_.schedules = samples.all.schedules;
     result_.states = samples.all.states.size();
     count_unmet(samples.all);
-    take(samples, limits);
+    take(samples);
+  }
+
+  void add_search_of(const Scenario& larger) {
+    Explorer other(larger, larger.variants.front(), options_);
+    other.run_rounds();
+    const std::string brokers = std::to_string(larger.brokers) + " brokers";
+    other.result_.has_workers = true;
+    if (other.result_.violation || !other.result_.failure.empty()) {
+      result_ = std::move(other.result_);
+      result_.remarks.push_back("this schedule runs on " + brokers);
+      return;
+    }
+    coverage_.add(other.coverage_);
+    result_.states += other.result_.states;
+    result_.executed_choices += other.result_.executed_choices;
+    result_.executions += other.result_.executions;
+    result_.is_stopped = other.result_.is_stopped;
+    result_.stopped_states = other.result_.stopped_states;
+    if (result_.is_stopped) result_.rounds_finished = 1;  // some single faults are missing
   }
 
   void count_unmet(const Share& all) {
@@ -88,51 +153,6 @@ class Explorer {
     }
   }
 
-  // Schedules share their states, so only one schedule has counts that are the same in every
-  // search.
-  void describe_coverage() {
-    result_.faults = explored_faults(program_.bounds(), coverage_, program_.has_workers(),
-                                     program_.has_several_members());
-    describe_steps();
-    FaultLimits limits;
-    limits.steps = program_.bounds().steps;
-    limits.is_reduced = true;
-    Execution first(program_, limits, cluster_, settings_.start);
-    for (auto next = first.choices(); !next.empty() && !first.violation(); next = first.choices())
-      first.take(next.front());
-    PropertyVerdicts verdicts = property_verdicts(program_.scenario(), options_.as_version);
-    for (const auto* list : {&program_.scenario().always, &program_.scenario().finally})
-      for (const NamedProperty& it : *list) {
-        if (std::ranges::count(result_.properties, it.name, &PropertyReport::name) != 0) continue;
-        Evidence evidence = first.property(it.name).evidence();
-        const bool is_in_first = evidence.judged.count > 0;
-        const bool is_judged = is_in_first || coverage_.judged.contains(it.name);
-        if (is_judged && !is_in_first) evidence.judged.count = 1;
-        evidence.is_bypassed = coverage_.bypassed.contains(it.name);
-        evidence.unreadable = coverage_.unreadable[it.name];
-        PropertyReport report = verdicts.unbroken(program_.variant(), it.name, evidence);
-        if (report.is_checked && is_judged)
-          report.evidence = is_in_first
-                                ? report.evidence + " in the first schedule"
-                                : "at least " + counted_text(evidence.judged) + " in some schedule";
-        result_.properties.push_back(std::move(report));
-      }
-  }
-
-  void describe_steps() {
-    result_.has_waited = coverage_.has_waited;
-    result_.has_judged = !coverage_.judged.empty();
-    std::set<Place> named = coverage_.reached;
-    for (const Step& step : program_.scenario().steps) {
-      if (!step.runs_in(result_.variant) || (step.in_worker && step.in_worker->is_default))
-        continue;
-      if (named.insert(step.place).second)
-        result_.unreached.push_back(step_label(step));
-      else
-        result_.has_judged |= program_.expected(step) != nullptr && step.expect->is_required;
-    }
-  }
-
   void name_unanswered() {
     for (const auto& [index, is_expected] : answered_) {
       const Step& step = program_.scenario().steps.at(index);
@@ -140,7 +160,8 @@ class Explorer {
     }
   }
 
-  bool take(const RoundResult& round, const FaultLimits& limits) {
+  // False when there is no need of another round.
+  bool take(const RoundResult& round) {
     if (!round.all.is_stopped || options_.random != 0) coverage_.add(round.all.coverage);
     add_answers(answered_, round.all.answered);
     result_.executed_choices += round.all.executed_choices;
@@ -149,22 +170,21 @@ class Explorer {
     result_.is_stopped = round.all.is_stopped;
     if (round.all.is_stopped) result_.stopped_states = round.all.states.size();
     if (round.all.found) {
-      write_down(limits,
-                 program_.has_workers()
-                     ? shortened({program_, limits, cluster_, settings_.start}, *round.all.found)
-                     : *round.all.found);
+      write_down(program_.has_workers() ? shortened(ground(), *round.all.found) : *round.all.found);
       return false;
     }
     if (!round.failure.empty() || round.all.is_stopped) return false;
     result_.schedules = round.all.schedules;
-    result_.states = round.all.states.size();
+    if (ground().goal.earlier_states != nullptr)
+      states_.insert(round.all.states.begin(), round.all.states.end());
+    result_.states = std::max(states_.size(), round.all.states.size());
     count_unmet(round.all);
     ++result_.rounds_finished;
     return true;
   }
 
-  void write_down(const FaultLimits& limits, const Found& found) {
-    Execution execution(program_, limits, cluster_, settings_.start);
+  void write_down(const Found& found) {
+    Execution execution(program_, limits_, cluster_, settings_.start);
     for (const Choice& choice : found.schedule) execution.take(choice);
     if (!execution.violation()) execution.finish();
     CHECK(execution.violation().has_value());
@@ -174,11 +194,17 @@ class Explorer {
       return it.choice.kind == ChoiceKind::hold ||
              (it.answer && it.answer->outcome == "UNKNOWN_OUTCOME");
     };
-    if (!limits.may_scripts_run_out && result_.violation->property == "every_input_is_output" &&
+    if (!limits_.may_scripts_run_out && result_.violation->property == "every_input_is_output" &&
         std::ranges::any_of(execution.history(), is_unanswered))
       result_.violation->why +=
           "; if the application would try again, give it one more round with `repeat`";
     result_.was_expected = breaks_.contains(result_.violation->property);
+    for (const Choice& choice : found.schedule)
+      if (is_fault(choice.kind))
+        result_.needed_faults.emplace_back(fault_kind_of(choice.kind).singular);
+    if (std::string bug = known_bug_in(found.schedule, ground(), settings_); !bug.empty())
+      result_.known_bugs.push_back(std::move(bug));
+    if (!options_.writes_schedule) return;
     result_.lines = schedule_lines(program_, execution);
     result_.file_text = counterexample_text(program_, execution, options_.as_version);
     result_.is_replayed = replays();
@@ -196,6 +222,8 @@ class Explorer {
   Program program_;
   minibroker::ClusterSettings settings_;
   minibroker::Cluster cluster_;
+  FaultLimits limits_;                        // of the current round
+  std::unordered_set<std::uint64_t> states_;  // of the finished rounds, if later ones use them
   std::set<std::string> breaks_;
   AnsweredSteps answered_;  // in all rounds
   SearchCoverage coverage_;
@@ -219,6 +247,11 @@ std::vector<std::string> ExploreResult::coverage_lines() const {
   for (const PropertyReport& it : properties)
     all.push_back(it.name +
                   (it.is_checked ? ": holds: " + it.evidence : ": not checked: " + it.reason));
+  all.insert(all.end(), remarks.begin(), remarks.end());
+  for (const std::string& bug : known_bugs)
+    all.push_back("not held against the design: some schedules break a property through " + bug);
+  if (!never_reached.empty())
+    all.push_back("never reached: " + fencepost::join(never_reached, "; "));
   if (has_waited)
     all.emplace_back("in some schedules, a worker has to wait for a transaction timeout");
   if (!unreached.empty())

@@ -23,6 +23,8 @@ struct ExploreOptions {
       go_on;
   bool is_reduced = true;           // false runs every transition, to check the reductions
   bool may_scripts_run_out = true;  // see FaultLimits
+  bool writes_schedule =
+      true;  // false: of a counterexample, only the faults and the harm are wanted
 };
 
 // An `expect` that fails, or whose step does not run, in some schedules.
@@ -65,6 +67,12 @@ struct ExploreResult {
   bool has_waited = false;                  // a worker could go on only after a timeout
   bool has_workers = false;                 // they loop, so `schedules` means little
   std::uint64_t stopped_states = 0;         // of the round that was stopped
+  std::uint64_t samples = 0;                // that ran before a large search
+  std::vector<std::string> never_reached = {};  // "a second write of a key"
+  std::vector<std::string> remarks = {};
+  // The bug of Kafka that the counterexample needs, or else those that were excused.
+  std::vector<std::string> known_bugs = {};
+  std::vector<std::string> needed_faults = {};  // of the counterexample: "a stall"
 
   int unchecked_properties() const;
   // One line for each property, and then the kinds of fault.

@@ -8,8 +8,13 @@ namespace fencepost::scenario {
 
 FaultLimits FaultLimits::of(const ExploreBounds& bounds) {
   FaultLimits limits{bounds};
-  limits.all = std::min(limits.sum_of_kinds(), bounds.faults.value_or(limits.sum_of_kinds()));
+  limits.all = limits.most_faults();
   return limits;
+}
+
+int FaultLimits::most_faults() const {
+  const int sum = is_default ? std::max(actor_crashes + stalls, 1) : sum_of_kinds();
+  return std::min(sum, faults.value_or(sum));
 }
 
 int FaultLimits::sum_of_kinds() const {
@@ -19,7 +24,8 @@ int FaultLimits::sum_of_kinds() const {
 }
 
 const FaultKind& fault_kind_of(ChoiceKind fault) {
-  if (fault == ChoiceKind::crash_now) fault = ChoiceKind::crash;
+  if (fault == ChoiceKind::crash_now || fault == ChoiceKind::crash_unreplicated)
+    fault = ChoiceKind::crash;
   const auto it = std::ranges::find(fault_kinds, fault, &FaultKind::choice);
   CHECK(it != fault_kinds.end());
   return *it;
@@ -31,7 +37,8 @@ FaultBudget::Expense FaultBudget::expense_of(const Choice& fault) {
 
 bool FaultBudget::allows(const Choice& fault) const {
   const int limit = fault.kind == ChoiceKind::clock ? 1 : fault_kind_of(fault.kind).limit(*limits_);
-  return !is_spent() && std::ranges::count(spent_, expense_of(fault)) < limit;
+  return !is_spent() && (spent_.empty() || !is_solitary(fault.kind)) &&
+         std::ranges::count(spent_, expense_of(fault)) < limit;
 }
 
 void FaultBudget::spend(const Choice& fault) {
@@ -44,12 +51,35 @@ int FaultBudget::spent_on(ChoiceKind kind) const {
   return static_cast<int>(std::ranges::count(spent_, kind, &Expense::first));
 }
 
-void FaultBudget::add_key(Digest& key) const {
-  key.add(spent());
-  for (const auto& [kind, index] : spent_) {
-    key.add(static_cast<std::int64_t>(kind));
-    key.add(index);
+bool FaultBudget::is_solitary(ChoiceKind kind) const {
+  return limits_->is_default && kind != ChoiceKind::actor_crash && kind != ChoiceKind::stall;
+}
+
+std::int64_t FaultBudget::key_of(const std::vector<Expense>& expenses) {
+  Digest digest;
+  for (const auto& [kind, index] : expenses) {
+    digest.add(static_cast<std::int64_t>(kind));
+    digest.add(index);
   }
+  return static_cast<std::int64_t>(digest.value());
+}
+
+std::int64_t FaultBudget::key_of_rest() const {
+  return spent() >= limits_->most_faults() || has_solitary_fault() ? 0 : key();
+}
+
+std::vector<std::int64_t> FaultBudget::keys_with_more_left() const {
+  if (spent_.empty()) return {};
+  std::vector<std::int64_t> keys{key_of({})};
+  for (std::ptrdiff_t i = 0; i < std::ssize(spent_); ++i) {
+    std::vector<Expense> fewer = spent_;
+    fewer.erase(fewer.begin() + i);
+    keys.push_back(key_of(fewer));
+  }
+  if (key_of_rest() != 0) return keys;
+  keys.push_back(0);
+  for (const FaultKind& kind : fault_kinds) keys.push_back(key_of({{kind.choice, 0}}));
+  return keys;
 }
 
 }  // namespace fencepost::scenario

@@ -19,6 +19,8 @@ struct FaultLimits : ExploreBounds {
   bool may_scripts_run_out = false;
 
   [[nodiscard]] int sum_of_kinds() const;
+  // What `all` is in the last round.
+  [[nodiscard]] int most_faults() const;
   static FaultLimits of(const ExploreBounds& bounds);
 };
 
@@ -28,6 +30,7 @@ struct FaultKind {
 
   ChoiceKind choice;
   const char* key;
+  const char* singular;
   const char* plural;
   int ExploreBounds::*count;  // null for the clock, which has a list
   Needs needs = Needs::nothing;
@@ -38,17 +41,22 @@ struct FaultKind {
 };
 
 inline constexpr auto fault_kinds = std::to_array<FaultKind>({
-    {ChoiceKind::actor_crash, "actor_crashes", "actor crashes", &ExploreBounds::actor_crashes},
-    {ChoiceKind::crash, "crashes", "broker crashes", &ExploreBounds::crashes},
-    {ChoiceKind::lose_reply, "lost_replies", "lost responses", &ExploreBounds::lost_replies},
-    {ChoiceKind::hold, "held", "delayed requests", &ExploreBounds::held},
-    {ChoiceKind::hold_markers, "held_markers", "delayed markers", &ExploreBounds::held_markers},
-    {ChoiceKind::clock, "clock", "pauses", nullptr},
-    {ChoiceKind::stall, "stalls", "stalls of workers", &ExploreBounds::stalls,
+    {ChoiceKind::actor_crash, "actor_crashes", "a crash", "actor crashes",
+     &ExploreBounds::actor_crashes},
+    {ChoiceKind::crash, "crashes", "a broker crash", "broker crashes", &ExploreBounds::crashes},
+    {ChoiceKind::lose_reply, "lost_replies", "a lost response", "lost responses",
+     &ExploreBounds::lost_replies},
+    {ChoiceKind::hold, "held", "a delayed request", "delayed requests", &ExploreBounds::held},
+    {ChoiceKind::hold_markers, "held_markers", "a delayed marker", "delayed markers",
+     &ExploreBounds::held_markers},
+    {ChoiceKind::clock, "clock", "a pause", "pauses", nullptr},
+    {ChoiceKind::stall, "stalls", "a stall", "stalls of workers", &ExploreBounds::stalls,
      FaultKind::Needs::workers},
-    {ChoiceKind::stop, "stops", "clean restarts of workers", &ExploreBounds::stops,
-     FaultKind::Needs::workers},
-    {ChoiceKind::rebalance, "rebalances", "rebalances with live members",
+    {ChoiceKind::stop, "stops", "a clean restart", "clean restarts of workers",
+     &ExploreBounds::stops, FaultKind::Needs::workers},
+    {ChoiceKind::fail, "failed_writes", "a failed write", "failed writes",
+     &ExploreBounds::failed_writes, FaultKind::Needs::workers},
+    {ChoiceKind::rebalance, "rebalances", "a rebalance", "rebalances with live members",
      &ExploreBounds::rebalances, FaultKind::Needs::several_members},
 });
 
@@ -62,15 +70,26 @@ class FaultBudget {
 
   [[nodiscard]] bool allows(const Choice& fault) const;
   void spend(const Choice& fault);
-  [[nodiscard]] bool is_spent() const { return spent() >= limits_->all; }
+  [[nodiscard]] bool is_spent() const { return spent() >= limits_->all || has_solitary_fault(); }
   [[nodiscard]] int spent() const { return static_cast<int>(spent_.size()); }
   [[nodiscard]] int spent_on(ChoiceKind kind) const;
-  void add_key(Digest& key) const;
+  // Says on what it was spent.
+  [[nodiscard]] std::int64_t key() const { return key_of(spent_); }
+  // The same, but 0 once no round of the search could add another fault.
+  [[nodiscard]] std::int64_t key_of_rest() const;
+  // The key_of_rest() of budgets that allow all that this one does. Its own is among them only if
+  // it is 0.
+  [[nodiscard]] std::vector<std::int64_t> keys_with_more_left() const;
 
  private:
   // The kind, and for the clock the index of the duration.
   using Expense = std::pair<ChoiceKind, int>;
   static Expense expense_of(const Choice& fault);
+  static std::int64_t key_of(const std::vector<Expense>& expenses);
+  [[nodiscard]] bool is_solitary(ChoiceKind kind) const;
+  [[nodiscard]] bool has_solitary_fault() const {
+    return !spent_.empty() && is_solitary(spent_.front().first);
+  }
 
   const FaultLimits* limits_;
   std::vector<Expense> spent_;  // sorted

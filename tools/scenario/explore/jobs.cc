@@ -21,7 +21,7 @@ Share share_of_search(const Ground& ground, const Search& search, std::uint64_t 
 RoundResult search_alone(const Ground& ground, const Search::GoOn& go_on,
                          std::optional<Found> known) {
   Search search(ground.program, ground.limits, ground.cluster, ground.start, go_on);
-  if (!ground.seeks_shortest) search.accept_any_length();
+  search.set_goal(ground.goal);
   if (known) search.look_for_better_than(*std::move(known));
   const std::uint64_t schedules = search.run();
   return {share_of_search(ground, search, schedules), ""};
@@ -37,7 +37,7 @@ RoundResult search_together(const Ground& ground, int jobs, const Search::GoOn& 
                     progress.is_worth_showing = job == 0;
                     return go_on(progress);
                   });
-    if (!ground.seeks_shortest) search.accept_any_length();
+    search.set_goal(ground.goal);
     search.join(*states, job);
     const std::uint64_t schedules = search.run();
     // Every one of them comes to the number of all.
@@ -50,10 +50,10 @@ RoundResult search_together(const Ground& ground, int jobs, const Search::GoOn& 
 RoundResult run_in_jobs(const Ground& ground, int jobs, const Search::GoOn& go_on) {
   RoundResult first =
       jobs > 1 ? search_together(ground, jobs, go_on) : search_alone(ground, go_on, std::nullopt);
-  const bool is_best = jobs == 1 && (!ground.limits.is_reduced || !ground.seeks_shortest);
+  const bool is_best = jobs == 1 && (!ground.limits.is_reduced || !ground.goal.seeks_shortest);
   if (!first.all.found || !first.failure.empty() || is_best) return first;
   // The counterexample must not depend on which process was first.
-  if (!ground.seeks_shortest) {
+  if (!ground.goal.seeks_shortest) {
     RoundResult alone = search_alone(ground, go_on, std::nullopt);
     return alone.all.found ? alone : first;
   }

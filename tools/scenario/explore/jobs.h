@@ -11,7 +11,7 @@ struct Ground {
   const FaultLimits& limits;
   const minibroker::Cluster& cluster;
   Instant start;
-  bool seeks_shortest = true;  // false: any counterexample will do
+  SearchGoal goal = {};
 };
 
 // Schedules, states and what is found are the same for every number of jobs.

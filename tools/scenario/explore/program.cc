@@ -32,6 +32,9 @@ bool supplies_counted_input(const ActorProgram& actor, const std::set<TopicParti
 
 Program::Program(const Scenario& scenario, const Variant& variant)
     : scenario_(scenario), variant_(variant), bounds_(scenario.explore.value_or(ExploreBounds{})) {
+  // The default budget is for the workers of other variants.
+  if (bounds_.is_default && !has_workers())
+    bounds_ = {.steps = bounds_.steps, .actor_crashes = 1, .faults = bounds_.faults};
   for (const Step& step : scenario.steps) {
     if (!step.runs_in(variant.name)) continue;
     if (step.in_worker) break;
@@ -82,6 +85,12 @@ void Program::classify(const Step& step) {
       names_producer_ids_ || step.arguments.has("member_id") ||
       step.source.find("__") != std::string::npos)
     is_ordinary_ = false;
+}
+
+bool Program::has_weak_acks() const {
+  return std::ranges::any_of(scenario_.steps, [this](const Step& step) {
+    return step.in_worker && step.runs_in(variant_.name) && step.arguments.integer("acks") >= 0;
+  });
 }
 
 bool Program::has_several_members() const {

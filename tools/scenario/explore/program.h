@@ -63,6 +63,8 @@ class Program {
   // no defect, scripted fault, operator's change, literal id or direct use of an internal topic.
   bool is_ordinary() const { return is_ordinary_; }
   bool has_workers() const { return !variant_.workers.empty(); }
+  // Whether a worker writes with less than `acks: all`.
+  bool has_weak_acks() const;
   // Whether a join of one scripted actor can wait for another.
   bool has_several_members() const;
   // The step with the deviation; it lives as long as the program.

@@ -1,5 +1,7 @@
 #include "tools/scenario/explore/samples.h"
 
+#include <algorithm>
+
 #include "protocol/base/random.h"
 
 namespace fencepost::scenario {
@@ -11,36 +13,57 @@ constexpr int more_of_each = 2;
 // How one sample behaves.
 class Swarm {
  public:
-  Swarm(Random random, std::size_t actor_count, const FaultLimits& limits)
-      : random_(random), limits_(limits) {
-    fault_odds_ = random_.below(5);  // of 16
-    for (bool& is_on : has_kind_) is_on = random_.below(2) == 0;
-    for (std::size_t i = 0; i < actor_count; ++i) hurry_.push_back(1 + random_.below(8));
+  Swarm(Random random, const FaultLimits& limits) : random_(random), limits_(limits) {
+    fault_odds_ = std::uint64_t{4} << random_.below(4);
+    change_odds_ = std::uint64_t{2} << (2 * random_.below(4));
+    // The faults of a process have the most places, so they get the most samples.
+    for (const FaultKind& kind : fault_kinds) {
+      const bool is_of_process =
+          kind.choice == ChoiceKind::stall || kind.choice == ChoiceKind::actor_crash;
+      if (random_.below(6) < (is_of_process ? 4U : 2U)) kinds_.insert(kind.choice);
+    }
   }
 
-  Choice choose(const std::vector<Choice>& choices, bool may_be_cut) {
+  // Nothing if only faults are possible, and it wants none.
+  std::optional<Choice> choose(const std::vector<Choice>& choices, bool may_be_cut) {
     std::vector<Choice> faults;
-    std::vector<Choice> others;
-    for (const Choice& it : choices) {
-      if (!is_fault(it.kind)) {
-        others.push_back(it);
-        if (may_be_cut && it.kind == ChoiceKind::step && has(ChoiceKind::crash))
-          faults.push_back(crash_of(it));
-      } else if (has(it.kind)) {
-        faults.push_back(it);
-      }
+    std::vector<Choice> moves;
+    for (const Choice& choice : choices)
+      if (!is_fault(choice.kind)) moves.push_back(choice);
+    int mover = cluster_mover;
+    if (!moves.empty())
+      mover = mover_of(std::ranges::max(
+          moves, {}, [this](const Choice& move) { return priority_of(mover_of(move)); }));
+    std::erase_if(moves, [mover](const Choice& move) { return mover_of(move) != mover; });
+    // A fault strikes the mover that is running, or the cluster.
+    for (const Choice& choice : choices) {
+      if (!moves.empty() && mover_of(choice) != mover && mover_of(choice) != cluster_mover)
+        continue;
+      if (is_fault(choice.kind) && kinds_.contains(fault_kind_of(choice.kind).choice))
+        faults.push_back(choice);
+      if (may_be_cut && choice.kind == ChoiceKind::step && kinds_.contains(ChoiceKind::crash))
+        faults.push_back(crash_of(choice));
     }
-    const bool wants_fault = random_.below(16) < fault_odds_;
-    if (others.empty() || (wants_fault && !faults.empty()))
-      return faults.empty() ? choices.front() : faults[random_.below(faults.size())];
-    return weighed(others);
+    const bool has_fault = !faults.empty() && random_.below(moves.empty() ? 2 : fault_odds_) == 0;
+    if (random_.below(has_fault ? 2 : change_odds_) == 0) priorities_[mover] = --lowest_;
+    const std::vector<Choice>& list = has_fault ? faults : moves;
+    if (list.empty()) return std::nullopt;
+    const Choice& chosen = list[random_.below(list.size())];
+    if (chosen.kind == ChoiceKind::stall) priorities_[mover_of(chosen)] = --lowest_;
+    return chosen;
   }
 
  private:
-  bool has(ChoiceKind kind) const {
-    if (kind > ChoiceKind::crash) kind = ChoiceKind::clock;
-    const bool is_crash = kind == ChoiceKind::crash_now;
-    return has_kind_[static_cast<std::size_t>(is_crash ? ChoiceKind::crash : kind)];
+  static constexpr int cluster_mover = -1;
+
+  static int mover_of(const Choice& choice) {
+    return is_of_cluster(choice.kind) ? cluster_mover : choice.index;
+  }
+
+  std::int64_t priority_of(int mover) {
+    const auto [it, is_new] = priorities_.try_emplace(mover);
+    if (is_new) it->second = static_cast<std::int64_t>(random_.below(1 << 20));
+    return it->second;
   }
 
   // Somewhere; most moments are not those of this step, and then nothing crashes.
@@ -51,40 +74,26 @@ class Swarm {
     return {ChoiceKind::crash, step.index, std::string(point), "", 0, 0, left, step.turn};
   }
 
-  Choice weighed(const std::vector<Choice>& choices) {
-    std::uint64_t sum = 0;
-    for (const Choice& it : choices) sum += weight(it);
-    std::uint64_t at = random_.below(sum);
-    for (const Choice& it : choices) {
-      if (at < weight(it)) return it;
-      at -= weight(it);
-    }
-    return choices.back();
-  }
-
-  std::uint64_t weight(const Choice& choice) const {
-    return choice.kind == ChoiceKind::step && !choice.turn
-               ? hurry_[static_cast<std::size_t>(choice.index)]
-               : 2;
-  }
-
   Random random_;
   const FaultLimits& limits_;
+  // One in so many choices is a fault, or gives its mover the lowest priority.
   std::uint64_t fault_odds_ = 0;
-  bool has_kind_[static_cast<std::size_t>(ChoiceKind::crash) + 1] = {};
-  std::vector<std::uint64_t> hurry_;
+  std::uint64_t change_odds_ = 0;
+  std::set<ChoiceKind> kinds_;
+  std::map<int, std::int64_t> priorities_;
+  std::int64_t lowest_ = 0;
 };
 
 void run_sample(const Ground& ground, Swarm swarm, Share& share) {
   Execution execution(ground.program, ground.limits, ground.cluster, ground.start);
+  execution.keep_no_details();
   Schedule schedule;
   while (!execution.violation()) {
     share.states.insert(execution.digest());
-    const std::vector<Choice> choices = execution.choices();
-    if (choices.empty()) break;
-    Choice choice = swarm.choose(choices, execution.may_be_cut());
-    if (choice.kind == ChoiceKind::crash) choice.broker_id = 0;
-    execution.take(choice);
+    const std::optional<Choice> choice =
+        swarm.choose(execution.sufficient_choices(), execution.may_be_cut());
+    if (!choice) break;
+    execution.take(*choice);
     schedule.push_back(execution.history().back().choice);
   }
   if (!execution.violation()) execution.finish();
@@ -93,7 +102,7 @@ void run_sample(const Ground& ground, Swarm swarm, Share& share) {
     for (const std::size_t step : taken.unmet) ++share.unmet[step];
   ++share.executions;
   ++share.schedules;
-  if (execution.violation())
+  if (execution.violation() && !ground.goal.excuses(schedule))
     share.take({execution.fault_count(), std::move(schedule), *execution.violation()});
 }
 
@@ -104,7 +113,8 @@ FaultLimits beyond(const FaultLimits& bounds) {
   for (const FaultKind& kind : fault_kinds)
     if (kind.count != nullptr && kind.limit(bounds) > 0) limits.*kind.count += more_of_each;
   for (const Duration amount : bounds.clock) limits.clock.push_back(amount);
-  limits.all = limits.sum_of_kinds();
+  limits.is_default = false;
+  limits.faults = limits.all = limits.sum_of_kinds();
   return limits;
 }
 
@@ -114,10 +124,8 @@ RoundResult run_samples(const Ground& ground, std::uint64_t count, std::uint64_t
   const auto share_of = [&](int job) {
     Share share;
     for (auto i = static_cast<std::uint64_t>(job); i < count && !share.is_stopped; i += step) {
-      run_sample(ground,
-                 Swarm(Random(seed, "sample " + std::to_string(i)), ground.program.actors().size(),
-                       ground.limits),
-                 share);
+      run_sample(ground, Swarm(Random(seed, "sample " + std::to_string(i)), ground.limits), share);
+      if (share.found && !ground.goal.seeks_shortest) break;
       const double done = static_cast<double>(i + 1) / static_cast<double>(count);
       share.is_stopped = !go_on({done, share.states.size(), share.schedules, job == 0});
     }

@@ -1,5 +1,6 @@
 // Single schedules drawn at random, each with options of its own (swarm testing): which kinds of
-// fault it has, how often, and who is in a hurry.
+// fault it has, and how often. As in PCT (Burckhardt et al., 2010), the actor with the highest
+// priority moves, and drops to the lowest at random points. So an actor can wait for a long time.
 #pragma once
 
 #include "tools/scenario/explore/jobs.h"
@@ -10,7 +11,7 @@ namespace fencepost::scenario {
 FaultLimits beyond(const FaultLimits& bounds);
 
 // Every sample is run to its end or to the first broken property. The same for the same seed and
-// any number of jobs.
+// any number of jobs. If any counterexample will do, a job ends at its first.
 RoundResult run_samples(const Ground& ground, std::uint64_t count, std::uint64_t seed, int jobs,
                         const Search::GoOn& go_on);
 

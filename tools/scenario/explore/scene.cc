@@ -97,7 +97,7 @@ void Scene::take_step(const TracedStep& traced, StepRun* run) {
   const Step& step = *traced.step;
   program.coverage().reached.insert(step.place);
   if (step.verb->id == Verb::turn && step.arguments.text("kind") == "wait")
-    program.coverage().has_waited = true;
+    program.coverage().milestones.insert(Milestone::wait);
   if (run != nullptr) deeds.take(run->deeds);
 }
 

@@ -92,7 +92,7 @@ void ScriptMoves::add_faults(const Scene& scene, std::span<const Choice> moves,
     if (scene.program.has_workers()) continue;
     const Step& step = *actor.progress.next_step(barriers_done_);
     if (step.verb->effect == Effect::membership) faults.push_back(move.with(ChoiceKind::rebalance));
-    if (sends_request(scene.stage, step)) add_request_faults(step, move, faults);
+    if (sends_request(scene.stage, step)) add_request_faults(scene, step, move, faults);
   }
 }
 
@@ -221,6 +221,10 @@ bool ScriptMoves::is_done(const Scene& scene) const {
           barriers[barriers_done_]->verb->id == Verb::await_workers);
 }
 
+bool ScriptMoves::has_ended(const Scene& scene) const {
+  return is_done(scene) && barriers_done_ == scene.program.barriers().size();
+}
+
 std::vector<std::size_t> ScriptMoves::unchecked_steps(const Program& program) const {
   std::vector<std::size_t> indexes;
   for (const ScriptedActor& actor : actors_) {
@@ -265,11 +269,11 @@ void ScriptMoves::add_key(const Scene& scene, Digest& key) const {
   key.add(static_cast<std::int64_t>(barriers_done_));
   for (std::size_t actor = 0; actor < actors_.size(); ++actor) {
     // The memory of an actor that has ended can have no further effect.
-    const bool has_ended =
+    const bool is_gone =
         scene.limits.is_reduced &&
         steps_behind(actor) == scene.program.actors()[actor].steps.size() &&
         std::ranges::count(scene.held, static_cast<int>(actor), &HeldMessage::actor) == 0;
-    key.add(has_ended ? 0 : static_cast<std::int64_t>(key_of_actor(scene, actor)));
+    key.add(is_gone ? 0 : static_cast<std::int64_t>(key_of_actor(scene, actor)));
   }
 }
 

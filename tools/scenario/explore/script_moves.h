@@ -22,6 +22,7 @@ class ScriptMoves final : public MoveSource {
   void add_ages(const Scene& scene, Digest& key) const;
   // Whether it has done all that it can without the workers.
   [[nodiscard]] bool is_done(const Scene& scene) const;
+  [[nodiscard]] bool has_ended(const Scene& scene) const;
   // The steps with an expectation that have not run, as indexes of Scenario::steps.
   [[nodiscard]] std::vector<std::size_t> unchecked_steps(const Program& program) const;
   // Lets every transaction time out.

@@ -64,7 +64,11 @@ void Search::go_back_to(const Schedule& path, std::vector<Frame>& stack) {
   std::size_t at = stack.size();
   while (at > 0 && stack[at - 1].here == nullptr) --at;
   if (at == 0) return go_to(path);
-  execution_ = std::make_unique<Execution>(*stack[at - 1].here);
+  Frame& frame = stack[at - 1];
+  // Only a state that cannot be copied would need it again.
+  const bool is_last_use = !goal_.seeks_shortest && at == stack.size() &&
+                           frame.next == frame.choices.size() && !frame.may_be_cut;
+  execution_ = is_last_use ? std::move(frame.here) : std::make_unique<Execution>(*frame.here);
   ++executions_;
   // The path has as many choices behind that frame as there are frames.
   const std::size_t since = path.size() - (stack.size() - at);
@@ -79,7 +83,7 @@ void Search::push_frame(std::vector<Frame>& stack, std::uint64_t digest,
   stack.push_back({digest, std::move(choices)});
   stack.back().may_be_cut = execution_->may_be_cut();
   if (has_more && execution_->can_be_copied())
-    stack.back().here = std::make_unique<const Execution>(*execution_);
+    stack.back().here = std::make_unique<Execution>(*execution_);
 }
 
 void Search::remember(std::uint64_t digest, SeenState seen, std::size_t length) {
@@ -96,7 +100,15 @@ std::optional<SeenState> Search::find_seen(std::uint64_t digest, std::size_t len
   return others_ != nullptr ? others_->find(digest, length) : std::nullopt;
 }
 
+bool Search::is_covered() const {
+  return goal_.earlier_states != nullptr &&
+         std::ranges::any_of(execution_->covering_digests(), [this](std::uint64_t digest) {
+           return goal_.earlier_states->contains(digest) || find_seen(digest, 0);
+         });
+}
+
 void Search::note(const Schedule& path) {
+  if (goal_.excuses(path)) return;
   Found found{execution_->fault_count(), path, *execution_->violation()};
   if (!best_ || found.is_better_than(*best_)) best_ = std::move(found);
   if (others_ != nullptr) others_->stop();
@@ -116,7 +128,7 @@ std::uint64_t Search::run() {
   Schedule path;
   go_to(path);
   std::vector<Frame> stack;
-  push_frame(stack, execution_->digest(), execution_->choices());
+  push_frame(stack, execution_->digest(), execution_->sufficient_choices());
   while (!is_stopped_ && !(ends_at_first() && best_)) {
     Frame& top = stack.back();
     if (top.next < top.choices.size()) {
@@ -198,7 +210,8 @@ void Search::step_down(Schedule& path, std::vector<Frame>& stack) {
   const std::uint64_t digest = execution_->digest();
   if (is_reduced()) orders_.record(frame.digest, digest, *execution_, began);
   if (const auto seen = find_seen(digest, path.size())) return leave(*seen);
-  std::vector<Choice> choices = execution_->choices();
+  if (is_covered()) return leave({});
+  std::vector<Choice> choices = execution_->sufficient_choices();
   if (!choices.empty()) {
     is_at_path_ = true;
     push_frame(stack, digest, std::move(choices));

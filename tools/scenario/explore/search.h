@@ -11,6 +11,7 @@
 #include <functional>
 #include <optional>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -38,6 +39,17 @@ struct SearchProgress {
   bool is_worth_showing = true;  // of several processes, one is
 };
 
+struct SearchGoal {
+  bool seeks_shortest = true;  // false: any counterexample will do
+  // The states of the rounds with fewer faults. If it is set, a state is left out if it is known
+  // with more faults left, and schedules are no longer counted.
+  const std::unordered_set<std::uint64_t>* earlier_states = nullptr;
+  std::function<bool(const Schedule&)> is_excused = {};
+
+  // Whether a schedule that breaks a property is no counterexample all the same.
+  bool excuses(const Schedule& schedule) const { return is_excused && is_excused(schedule); }
+};
+
 class Search {
  public:
   // Asked now and then; the search stops when it answers false.
@@ -55,8 +67,7 @@ class Search {
   // Leaves out what others have seen too, and ends with them. Choices are tried in an order of its
   // own, so that no two do the same; `others` must outlive it.
   void join(SharedStates& others, int job);
-  // Ends at the first counterexample, also if it is not reduced.
-  void accept_any_length() { accepts_any_length_ = true; }
+  void set_goal(SearchGoal goal) { goal_ = std::move(goal); }
   void look_for_better_than(Found found) { best_ = std::move(found); }
 
   // The number of complete schedules, those included that were left out because they go on from a
@@ -81,7 +92,7 @@ class Search {
     std::vector<std::size_t> unmet = {};  // by the current choice
     bool may_be_cut = false;
     // Where it stands; nothing when that cannot be copied, or nobody comes back to it.
-    std::unique_ptr<const Execution> here = nullptr;
+    std::unique_ptr<Execution> here = nullptr;
 
     // Counts the schedules behind the current choice.
     void add(const SeenState& next_state);
@@ -89,7 +100,7 @@ class Search {
 
   void step_down(Schedule& path, std::vector<Frame>& stack);
   bool is_reduced() const { return limits_.is_reduced && !best_; }
-  bool ends_at_first() const { return is_reduced() || accepts_any_length_; }
+  bool ends_at_first() const { return is_reduced() || !goal_.seeks_shortest; }
   // Counts the choice without running it, if the other order has shown where it leads.
   bool skip_independent(const Schedule& path, std::vector<Frame>& stack, const Choice& choice);
   SeenState finish_schedule(const Schedule& path);
@@ -101,6 +112,7 @@ class Search {
   void remember(std::uint64_t digest, SeenState seen, std::size_t length);
   // What was seen of the state, unless it has to be gone on from again.
   std::optional<SeenState> find_seen(std::uint64_t digest, std::size_t length) const;
+  bool is_covered() const;
   bool has_to_stop(const std::vector<Frame>& stack) const;
   void note(const Schedule& path);
   bool is_worse_than_best(const Schedule& path) const;
@@ -125,7 +137,7 @@ class Search {
   std::uint64_t executions_ = 0;
   std::uint64_t steps_ = 0;
   bool is_stopped_ = false;
-  bool accepts_any_length_ = false;
+  SearchGoal goal_;
 };
 
 // Sums that stay at Search::schedules_max.

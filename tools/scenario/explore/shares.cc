@@ -47,7 +47,9 @@ std::string lines_of_share(const Share& share) {
   for (const Place& it : share.coverage.reached)
     text += "reached " + hexadecimal(static_cast<std::uint64_t>(it.line)) + " " +
             hexadecimal(static_cast<std::uint64_t>(it.column)) + "\n";
-  if (share.coverage.has_waited) text += "waited \n";
+  for (const Milestone milestone : share.coverage.milestones)
+    text += "milestone " + hexadecimal(static_cast<std::uint64_t>(milestone)) + "\n";
+  for (const std::string& bug : share.coverage.known_bugs) text += "bug " + bug + "\n";
   if (share.is_stopped) text += "stopped \n";
   text += "schedules " + hexadecimal(share.schedules) + "\n";
   return text;
@@ -71,7 +73,8 @@ void take_line(Share& all, std::string_view line) {
   if (word == "judged") all.coverage.judged.emplace(rest);
   if (word == "bypassed") all.coverage.bypassed.emplace(rest);
   const std::size_t end = rest.find(' ');
-  if (word == "waited") all.coverage.has_waited = true;
+  if (word == "milestone") all.coverage.milestones.insert(static_cast<Milestone>(number_of(rest)));
+  if (word == "bug") all.coverage.known_bugs.emplace(rest);
   if (word == "reached")
     all.coverage.reached.insert(
         {static_cast<int>(number_of(rest)), static_cast<int>(number_of(rest.substr(end + 1)))});

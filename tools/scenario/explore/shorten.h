@@ -5,6 +5,11 @@
 
 namespace fencepost::scenario {
 
+// Takes a choice of another schedule, unless it has no place here or a property has broken.
+void take_if_possible(Execution& execution, Choice choice);
+// Takes the first choice for as long as that is no fault.
+void run_without_faults(Execution& execution);
+
 // Leaves choices out for as long as the same property breaks.
 Found shortened(const Ground& ground, Found found);
 

@@ -1,5 +1,7 @@
 #include "tools/scenario/explore/worker_moves.h"
 
+#include <algorithm>
+
 #include "tools/scenario/explore/cluster_moves.h"
 #include "tools/scenario/workers/fair_run.h"
 
@@ -13,18 +15,42 @@ Choice choice_of_turn(const Scene& scene, ChoiceKind kind, const Turn& turn) {
           .turn = turn};
 }
 
+// An abort and an InitProducerId do not fail in a way that leaves the producer usable. A plain
+// offset commit fails only in a rebalance, which the search has anyway.
+bool can_be_refused(const Step& write) {
+  return write.verb->duty == Duty::write || write.verb->transaction == Transaction::adds ||
+         write.arguments.text("result") == "commit";
+}
+
 }  // namespace
 
+// Returns how many partitions the instances believe that they own.
+std::size_t WorkerMoves::note_owners(const Scene& scene) const {
+  std::vector<std::pair<std::string_view, int>> claims;
+  for (const Instance& instance : workers_.instances())
+    for (const int partition : instance.owned()) {
+      claims.emplace_back(instance.program->worker.group, partition);
+      if (std::ranges::count(claims, claims.back()) > 1)
+        scene.program.coverage().milestones.insert(Milestone::two_owners);
+    }
+  return claims.size();
+}
+
 void WorkerMoves::add_moves(const Scene& scene, std::vector<Choice>& moves) const {
-  for (const Turn& turn : workers_.turns(scene.stage, scene.view()))
+  for (const Turn& turn : workers_.turns(scene.stage, scene.view())) {
     moves.push_back(choice_of_turn(scene, ChoiceKind::step, turn));
+    for (const Turn& shorter : workers_.shorter_polls(turn, scene.view()))
+      moves.push_back(choice_of_turn(scene, ChoiceKind::step, shorter));
+  }
 }
 
 void WorkerMoves::add_faults(const Scene& scene, std::span<const Choice> moves,
                              std::vector<Choice>& faults) const {
   for (const Choice& move : moves)
-    if (const Step* write = move.turn ? workers_.write_of(*move.turn) : nullptr)
-      add_request_faults(*write, move, faults);
+    if (const Step* write = move.turn ? workers_.write_of(*move.turn) : nullptr) {
+      add_request_faults(scene, *write, move, faults);
+      if (can_be_refused(*write)) faults.push_back(move.with(ChoiceKind::fail));
+    }
   const std::set<std::string>& crashing = scene.program.bounds().crashing_actors;
   for (const Turn& turn : workers_.fault_turns(scene.stage, scene.view())) {
     const InstanceProgram& own = *workers_.instances()[turn.instance].program;
@@ -44,13 +70,16 @@ void WorkerMoves::take(Scene& scene, Taken& taken) {
   TurnFault fault;
   if (kind == ChoiceKind::hold) fault = {MessageFault::late_request, taken.hold};
   if (kind == ChoiceKind::lose_reply) fault.kind = MessageFault::lost_response;
+  if (kind == ChoiceKind::fail) fault.kind = MessageFault::refusal;
+  const std::size_t owned = note_owners(scene);
   workers_.take(turn, scene, fault);
+  if (note_owners(scene) > owned && has_polled_)
+    scene.program.coverage().milestones.insert(Milestone::handover);
+  has_polled_ |= turn.kind == TurnKind::poll;
   taken.is_crashed = kind == ChoiceKind::actor_crash;
   if (taken.hold.empty()) return;
   if (scene.stepper().is_late(taken.hold) || scene.cluster.held_count(taken.hold) != 0)
     scene.held.push_back({taken.choice.index, write, taken.hold});
-  else if (kind == ChoiceKind::hold_markers)  // nobody would release later markers
-    scene.cluster.faults().remove(std::exchange(taken.hold, {}));
 }
 
 void WorkerMoves::note_move(Scene&, const Taken& taken) {

@@ -23,7 +23,10 @@ class WorkerMoves final : public MoveSource {
   void finish(Scene& scene, bool is_script_done);
 
  private:
+  [[nodiscard]] std::size_t note_owners(const Scene& scene) const;
+
   Workers workers_;
+  bool has_polled_ = false;  // only for the coverage, so it is not in the key
 };
 
 }  // namespace fencepost::scenario

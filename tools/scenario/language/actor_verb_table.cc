@@ -241,6 +241,7 @@ constexpr std::array recover_arguments{
     ArgumentSpec{"bound", choice, "the offset up to which recovery reads", false,
                  "high_watermark|last_stable_offset"}
         .by_default("high_watermark"),
+    isolation.by_default("read_committed"),
     ArgumentSpec{
         "stall_timeout", choice_or_duration,
         "how long to wait without progress before failing; only a worker can wait for ever", false,

@@ -51,6 +51,15 @@ std::optional<TopicPartition> state_store_of(const Step& step) {
   return named.empty() ? std::nullopt : std::optional(named.front());
 }
 
+bool is_checkpoint(const Step& step, const Scenario& scenario) {
+  const auto has = [&](Verb verb) {
+    return std::ranges::any_of(scenario.steps, [&](const Step& other) {
+      return other.verb->id == verb && other.actor == step.actor && other.only == step.only;
+    });
+  };
+  return step.in_worker && step.verb->id == Verb::store && !has(Verb::fold) && has(Verb::transform);
+}
+
 KeyedState KeyedState::loaded_from(const std::map<std::string, std::string>& values) {
   KeyedState state;
   for (const auto& [key, value] : values)

@@ -201,6 +201,10 @@ struct ExploreBounds {
   int stops = 0;                               // clean shutdowns of workers
   int rebalances = 0;              // joins of scripted actors during which the others move
   std::optional<int> faults = {};  // of all kinds together
+  int failed_writes = 0;           // of workers
+  // The file names no kind of fault. Only a crash and a stall of workers are then combined, and
+  // Kafka's known bugs are not held against the design.
+  bool is_default = false;
 };
 
 // Topics between which each record is to be copied exactly once.
@@ -253,6 +257,7 @@ struct Scenario {
   TargetCluster target = TargetCluster::described;
   std::set<std::string> tables = {};
   std::set<std::string> worker_properties = {};  // that fit the workers, even if left out
+  bool has_supplied_input = false;               // the file has workers, and no steps of its own
 };
 
 }  // namespace fencepost::scenario

@@ -61,7 +61,9 @@ inline constexpr std::string_view turn_choices =
 struct Turn {
   TurnKind kind = TurnKind::step;
   std::size_t instance = 0;
-  int partition = 0;  // of a poll
+  // Of a poll. It returns at most `records`, or with -1 as many as its `consume` allows.
+  int partition = 0;
+  int records = -1;
   auto operator<=>(const Turn&) const = default;
 };
 

@@ -39,7 +39,13 @@ constexpr std::array store_arguments{
         .by_default("keep_row")};
 constexpr std::array turn_arguments{
     ArgumentSpec{"kind", choice, "what the instance does", true, turn_choices},
-    ArgumentSpec{"partition", int32, "the index of the partition to poll"}.by_default("0")};
+    ArgumentSpec{"partition", int32, "the index of the partition to poll"}.by_default("0"),
+    ArgumentSpec{"records", int32, "the most records that the poll returns"}.by_default(
+        "as its consume says"),
+    ArgumentSpec{"fails", boolean, "the step's write is refused, and has no effect"}.by_default(
+        "false"),
+    ArgumentSpec{"closes", boolean, "a restart or exit after the step runs on_revoked first"}
+        .by_default("false")};
 constexpr std::array seek_arguments{ArgumentSpec{
     "to", choice, "the group's offset, the position of the loaded state, or the start of the log",
     true, "committed|state|earliest"}};

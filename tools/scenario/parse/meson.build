@@ -14,4 +14,5 @@ scenario_sources += files(
   'parser.cc',
   'schema.cc',
   'verb_reference.cc',
+  'worker_defaults.cc',
 )

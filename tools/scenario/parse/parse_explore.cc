@@ -20,6 +20,7 @@ class ExploreParser {
       : node_(node), scenario_(scenario), mistakes_(mistakes) {}
 
   ExploreBounds parse() {
+    if (scenario_.explore && !names_a_kind()) bounds_ = *scenario_.explore;
     bounds_.place = node_.place;
     if (!node_.is_map() && !node_.is_null())
       mistakes_.add(node_.place, "'explore' has to be a map: {crashes: 1, held: 2, ...}");
@@ -29,6 +30,7 @@ class ExploreParser {
     if (const Node* actors = node_.find("crashing_actors")) parse_crashing_actors(*actors);
     parse_count("stalls", bounds_.stalls);
     parse_count("stops", bounds_.stops);
+    parse_count("failed_writes", bounds_.failed_writes);
     parse_count("rebalances", bounds_.rebalances);
     if (node_.find("faults") != nullptr) parse_count("faults", bounds_.faults.emplace());
     parse_count("held", bounds_.held);
@@ -47,6 +49,12 @@ class ExploreParser {
   }
 
  private:
+  bool names_a_kind() const {
+    const std::set<std::string> others{"faults", "steps", "breaks", "crash_at", "unsynced"};
+    return std::ranges::any_of(
+        node_.entries, [&](const Node::Entry& entry) { return !others.contains(entry.key); });
+  }
+
   void parse_count(const std::string& name, int& count) {
     const Node* node = node_.find(name);
     if (node == nullptr) return;
@@ -136,9 +144,9 @@ class ExploreParser {
 }  // namespace
 
 std::vector<std::string> explore_keys() {
-  return {"crashes",         "crash_at", "unsynced", "held",       "held_markers",
-          "lost_replies",    "clock",    "steps",    "breaks",     "actor_crashes",
-          "crashing_actors", "stalls",   "stops",    "rebalances", "faults"};
+  return {"crashes", "crash_at",   "unsynced", "held",          "held_markers",    "lost_replies",
+          "clock",   "steps",      "breaks",   "actor_crashes", "crashing_actors", "stalls",
+          "stops",   "rebalances", "faults",   "failed_writes"};
 }
 
 void check_crashing_actors(const Scenario& scenario, Mistakes& mistakes) {

@@ -4,6 +4,7 @@
 
 #include "protocol/base/text.h"
 #include "tools/scenario/language/answer.h"
+#include "tools/scenario/language/fold.h"
 #include "tools/scenario/language/saved_values.h"
 #include "tools/scenario/language/values.h"
 #include "tools/scenario/language/words.h"
@@ -246,8 +247,9 @@ void add_worker_properties(const Node& root, Scenario& scenario, Mistakes& mista
       except == nullptr ? std::vector<std::string>() : mistakes.texts_of(*except, "except");
   std::set<std::string> known;
   const auto add = [&](std::vector<NamedProperty>& list, const char* name, Verb verb) {
-    const auto step =
-        std::ranges::find(scenario.steps, verb, [](const Step& it) { return it.verb->id; });
+    const auto step = std::ranges::find_if(scenario.steps, [&](const Step& it) {
+      return it.verb->id == verb && !is_checkpoint(it, scenario);
+    });
     known.insert(name);
     if (step == scenario.steps.end()) return;
     scenario.worker_properties.insert(name);
@@ -265,7 +267,8 @@ void add_worker_properties(const Node& root, Scenario& scenario, Mistakes& mista
   add(scenario.always, "each_input_is_output_once", Verb::transform);
   add(scenario.finally, "every_input_is_output", Verb::transform);
   // Progress alone says nothing about the data, and this reports that it was not checked.
-  if (scenario.always.empty() && scenario.finally.size() == 1)
+  if (scenario.always.empty() && scenario.finally.size() == 1 &&
+      scenario.finally[0].name == progress_property && root.find("expect") == nullptr)
     add(scenario.finally, "every_input_is_folded", Verb::consume);
   for (const std::string& it : left_out)
     if (!known.contains(it))
@@ -295,7 +298,7 @@ void parse_workers(const Node& root, Scenario& scenario, Mistakes& mistakes) {
     }
   }
   add_worker_properties(root, scenario, mistakes);
-  if (!scenario.steps.empty()) scenario.explore = {.actor_crashes = 1, .stalls = 1};
+  if (!scenario.steps.empty()) scenario.explore = default_budget(scenario);
 }
 
 }  // namespace fencepost::scenario

@@ -44,8 +44,12 @@ ParsedScenario parse_scenario_tree(const std::string& file, const Node& root,
     const auto worker_steps = std::ssize(parsed.scenario.steps);
     name_outdented_keys(root, mistakes);
     const Node* steps = root.find("steps");
-    if (steps == nullptr) mistakes.add(root.place, "a scenario needs 'steps'");
-    if (steps != nullptr) parse_steps(*steps, parsed.scenario, mistakes);
+    if (steps != nullptr)
+      parse_steps(*steps, parsed.scenario, mistakes);
+    else if (worker_steps > 0)
+      supply_input(parsed.scenario, mistakes);
+    else if (root.find("workers") == nullptr || mistakes.empty())
+      mistakes.add(root.place, "a scenario needs 'steps'");
     std::vector<Step>& list = parsed.scenario.steps;
     std::rotate(list.begin(), list.begin() + worker_steps, list.end());
     check_workers(parsed.scenario, mistakes);

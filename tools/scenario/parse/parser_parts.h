@@ -31,6 +31,10 @@ std::optional<Step> parse_worker_step(const Node& node, const std::string& insta
                                       const Scenario& scenario, Mistakes& mistakes);
 // The keys `tables`, `workers` and `except`. It adds the workers' steps and properties.
 void parse_workers(const Node& root, Scenario& scenario, Mistakes& mistakes);
+// The faults for workers whose file names none.
+ExploreBounds default_budget(const Scenario& scenario);
+// Adds the script of a file that has workers and no steps.
+void supply_input(Scenario& scenario, Mistakes& mistakes);
 // Where the verbs of workers may stand, and how the script may name their instances.
 void check_workers(const Scenario& scenario, Mistakes& mistakes);
 // What `step` expects and saves, against the results of `answering`, which it is or awaits.

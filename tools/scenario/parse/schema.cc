@@ -259,6 +259,7 @@ Json explore_schema() {
                              one_or_list({{"enum", {"kept", "lost"}}}))},
       {"stalls", described("how often a worker may stall until its group evicts it", count)},
       {"stops", described("how often a worker may shut down cleanly and start again", count)},
+      {"failed_writes", described("how many writes of workers may be refused", count)},
       {"rebalances", described("how many joins of scripted actors let the others move", count)},
       {"faults", described("how many faults of all kinds one schedule may have", count)},
       {"held", described("how many requests may be late, or never arrive", count)},
@@ -306,7 +307,9 @@ std::string scenario_schema() {
                          {"expect", {{"type", "object"}}},
                          {"explore", explore_schema()},
                          {"steps", {{"type", "array"}, {"items", step_schema()}}}}},
-                       {"required", Json::array({"title", "steps"})},
+                       {"required", Json::array({"title"})},
+                       {"anyOf", Json::array({{{"required", Json::array({"steps"})}},
+                                              {{"required", Json::array({"workers"})}}})},
                        {"additionalProperties", false}};
   return schema.dump(2) + "\n";
 }

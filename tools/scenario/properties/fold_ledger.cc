@@ -91,6 +91,7 @@ void FoldLedger::take_snapshot(const std::string& text, Stored& stored) const {
         folded->position = offset + 1;
   }
   ++stored.count;
+  stored.has_second_write |= prefix.end > 0 && folded->position > prefix.end;
   if (const std::string fault = fault_in(key, *folded, prefix); !fault.empty() && !stored.wrong)
     stored.wrong = fmt::format("the snapshot {} in {} {}", text, to_string(source_.store), fault);
   prefix = {folded->position, !record.value};

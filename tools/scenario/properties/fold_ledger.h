@@ -31,6 +31,7 @@ class FoldLedger {
   [[nodiscard]] std::optional<std::string> missing() const;
   [[nodiscard]] const std::string& unreadable() const { return latest().unreadable; }
   [[nodiscard]] std::int64_t snapshots() const { return latest().count; }
+  [[nodiscard]] bool has_second_write() const { return latest().has_second_write; }
   [[nodiscard]] std::int64_t inputs() const;
   void add_to(Digest& digest) const;
 
@@ -46,6 +47,7 @@ class FoldLedger {
     std::int64_t count = 0;
     std::optional<std::string> wrong;
     std::string unreadable;
+    bool has_second_write = false;
   };
 
   [[nodiscard]] const Stored& latest() const { return unstable_ ? *unstable_ : stable_; }

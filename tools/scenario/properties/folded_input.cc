@@ -26,7 +26,7 @@ std::set<FoldSource> fold_sources(const StepFacts& facts) {
         step.arguments.text("to") != "committed")
       seekers.insert(step.actor);
     const std::optional<TopicPartition> store = state_store_of(step);
-    if (!store || step.verb->duty != Duty::write) continue;
+    if (!store || step.verb->duty != Duty::write || is_checkpoint(step, facts.scenario)) continue;
     if (const auto at = consumed.find({step.actor, store->partition}); at != consumed.end())
       sources.insert(
           {at->second.input, *store, seekers.contains(step.actor) ? "" : at->second.group});
@@ -72,6 +72,7 @@ class FoldProperty : public PropertyOf<FoldProperty> {
     for (const FoldLedger& it : ledgers_) {
       evidence.judged.count += it.snapshots();
       evidence.of.count += it.inputs();
+      evidence.has_second_write |= it.has_second_write();
       if (is_progress_ && has_run_out_ && it.missing()) evidence.unreadable = ran_out_text;
       if (!it.unreadable().empty()) evidence.unreadable = it.unreadable();
     }

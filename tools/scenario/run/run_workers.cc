@@ -50,7 +50,7 @@ std::string RunWorkers::run_step(const Step& step) {
                : "the workers never become idle: " + end.reason;
   }
   const std::vector<std::string> kinds = split_at(turn_choices, '|');
-  const Turn turn{
+  Turn turn{
       static_cast<TurnKind>(std::ranges::find(kinds, *step.arguments.text("kind")) - kinds.begin()),
       workers_.index_of(step.actor),
       static_cast<int>(step.arguments.integer("partition").value_or(0))};
@@ -61,13 +61,16 @@ std::string RunWorkers::run_step(const Step& step) {
     for (const Turn& it : possible) text += " '" + turn_text(workers_, it) + "'";
     return text;
   }
-  if ((step.hold || step.lose_reply) && workers_.write_of(turn) == nullptr)
-    return "this turn writes nothing, so it cannot be held or lose its response";
+  const bool fails = step.arguments.boolean("fails").value_or(false);
+  turn.records = static_cast<int>(step.arguments.integer("records").value_or(-1));
+  if ((step.hold || step.lose_reply || fails) && workers_.write_of(turn) == nullptr)
+    return "this turn writes nothing, so it cannot fail, be held or lose its response";
   workers_.take(turn, *this,
                 {step.hold         ? MessageFault::late_request
                  : step.lose_reply ? MessageFault::lost_response
+                 : fails           ? MessageFault::refusal
                                    : MessageFault::none,
-                 step.hold.value_or("")});
+                 step.hold.value_or(""), step.arguments.boolean("closes").value_or(false)});
   return {};
 }
 

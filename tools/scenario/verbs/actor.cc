@@ -49,7 +49,8 @@ Actor::Actor(const Actor& other, World& world, TopicNames& names)
 
 ProducerMemory ProducerMemory::copy_for(client::ClusterClient& client) const {
   ProducerMemory copy{{},          added_partitions,    added_groups,
-                      transaction, is_transaction_used, has_transaction_failed};
+                      transaction, is_transaction_used, has_transaction_failed,
+                      must_abort};
   for (const auto& session : sessions)
     copy.sessions.push_back(std::make_unique<client::TransactionalSession>(client, *session));
   return copy;

@@ -49,12 +49,13 @@ struct ProducerMemory {
   int transaction = 0;               // its number, of those in which the actor asked for something
   bool is_transaction_used = false;  // it has, in this one
   bool has_transaction_failed = false;  // one of its steps has
+  bool must_abort = false;              // the client refuses all other steps of this transaction
 
   [[nodiscard]] ProducerMemory copy_for(client::ClusterClient& client) const;
   [[nodiscard]] bool is_in_transaction() const;
 };
 
-enum class MessageFault { none, late_request, lost_response };
+enum class MessageFault { none, late_request, lost_response, refusal };
 
 // What an instance of a worker and its steps tell each other.
 struct InstanceMemory {
@@ -65,6 +66,9 @@ struct InstanceMemory {
   std::optional<std::int64_t> recovery_target;  // of a `recover` that has to wait
   std::optional<std::int32_t> sequence;         // of a batch whose outcome is unknown
   MessageFault fault = MessageFault::none;
+  std::optional<std::int64_t> poll_records;  // the most that the next `consume` returns
+  // Its commits carry this generation until a poll shows it the result of the rebalance.
+  std::optional<std::int32_t> outdated_generation;
 };
 
 struct Actor : ProducerMemory {
@@ -103,7 +107,7 @@ struct Actor : ProducerMemory {
   // What it asks for from now on belongs to another one.
   void leave_transaction() {
     if (std::exchange(is_transaction_used, false)) transaction = ++newest_number;
-    has_transaction_failed = false;
+    has_transaction_failed = must_abort = false;
   }
 };
 

@@ -31,6 +31,8 @@ MemberOverrides member_overrides(const StepRun& run, CallOptions options) {
     overrides.member_id = consumer->second.member_id;
     overrides.group_instance_id = consumer->second.instance_id;
   }
+  if (run.step->verb->id == Verb::offset_commit && actor.instance.outdated_generation)
+    overrides.generation = actor.instance.outdated_generation;
   if (const auto generation = arguments.integer("generation"))
     overrides.generation = static_cast<std::int32_t>(*generation);
   if (const auto member_id = arguments.text("member_id")) overrides.member_id = member_id;

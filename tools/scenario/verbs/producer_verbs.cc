@@ -208,6 +208,7 @@ client::GroupMetadata shown_member(const StepRun& run, const std::string& group)
     metadata.member_id = consumer->second.member_id;
     metadata.group_instance_id = consumer->second.instance_id;
   }
+  metadata.generation = run.actor->instance.outdated_generation.value_or(metadata.generation);
   if (arguments.text("member") == "assigned")
     metadata.generation = run.actor->instance.assigned_generation;
   metadata.group_id = run.naming->real(group);

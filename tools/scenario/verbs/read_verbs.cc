@@ -145,18 +145,23 @@ asio::awaitable<void> fetch(StepRun& run) {
   run.answer.set("last_stable_offset", number_node(it->last_stable_offset));
 }
 
-// Records and the last value of each key.
-void set_records(Answer& answer, const std::vector<KeyValue>& records) {
-  Node list = list_node({});
+std::map<std::string, std::string> last_values_of(const std::vector<KeyValue>& records) {
   std::map<std::string, std::string> state;
   for (const KeyValue& it : records) {
     const std::string key = nullable_text_of(it.key);
-    list.items.push_back(record_node(it));
     if (it.value)
       state[key] = *it.value;
     else
       state.erase(key);
   }
+  return state;
+}
+
+// Records and the last value of each key.
+void set_records(Answer& answer, const std::vector<KeyValue>& records) {
+  Node list = list_node({});
+  for (const KeyValue& it : records) list.items.push_back(record_node(it));
+  const std::map<std::string, std::string> state = last_values_of(records);
   answer.set("records", std::move(list));
   answer.set("state", map_node({state.begin(), state.end()}));
 }
@@ -231,6 +236,7 @@ bool may_consume(const Actor& actor, const TopicPartition& partition) {
 asio::awaitable<void> consume_from(StepRun& run, std::int64_t position, ReadFact& fact) {
   const IsolationLevel isolation = isolation_of(run, IsolationLevel::read_committed);
   std::int64_t wanted = run.arguments().integer("max_records").value_or(500);
+  wanted = std::min(wanted, run.actor->instance.poll_records.value_or(wanted));
   fact.is_committed = isolation == IsolationLevel::read_committed;
   FetchCall call = fetch_call(run, position, isolation);
   // A few records should not cost a megabyte. The first batch comes whatever its size.
@@ -305,6 +311,28 @@ void interrupt_wait(std::optional<std::int64_t>& target, fencing::RecoveryOption
   options.should_stop = [&target] { return target.has_value(); };
 }
 
+// It waits for no transaction, and also loads what is open or aborted.
+asio::awaitable<void> recover_uncommitted(StepRun& run, ReadFact fact) {
+  const IsolationLevel bound = run.arguments().text("bound") == "last_stable_offset"
+                                   ? IsolationLevel::read_committed
+                                   : IsolationLevel::read_uncommitted;
+  const auto start = co_await list_offset(run, fact.partition, client::earliest_timestamp, bound);
+  if (!start) co_return;
+  const auto end = co_await list_offset(run, fact.partition, client::latest_timestamp, bound);
+  if (!end) co_return;
+  const bool is_read = co_await poll_to_end(run, *start, *end, fact);
+  if (!is_read) co_return;
+  const std::map<std::string, std::string> state = last_values_of(fact.records);
+  run.actor->states[fact.partition.partition] = KeyedState::loaded_from(state);
+  run.answer.set("state", map_node({state.begin(), state.end()}));
+  run.answer.set("records", number_node(std::ssize(fact.records)));
+  run.answer.set("target", number_node(*end));
+  fact.is_committed = false;
+  fact.records.clear();
+  for (const auto& [key, value] : state) fact.records.push_back({key, value});
+  run.deeds.reads.push_back(std::move(fact));
+}
+
 asio::awaitable<void> recover(StepRun& run) {
   const TopicPartition partition = run.arguments().partitions("from").front();
   ReadFact fact{.partition = partition,
@@ -312,6 +340,10 @@ asio::awaitable<void> recover(StepRun& run) {
                 .is_recovery = true,
                 .high_watermark = current_high_watermark(run, partition)};
   fact.actor = run.actor->name;
+  if (run.arguments().text("isolation") == "read_uncommitted") {
+    co_await recover_uncommitted(run, std::move(fact));
+    co_return;
+  }
   fencing::RecoveryOptions options;
   if (run.arguments().text("bound") == "last_stable_offset")
     options.bound = fencing::RecoveryBound::last_stable_offset;

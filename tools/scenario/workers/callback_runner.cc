@@ -9,6 +9,16 @@ namespace fencepost::scenario {
 
 namespace {
 
+constexpr const char* refused_write = "WRITE_FAILED";
+
+bool is_transactional_step(const Step& step, const Actor& actor) {
+  const bool is_commit =
+      step.verb->id == Verb::end_txn && step.arguments.text("result") == "commit";
+  return (is_commit || step.verb->transaction == Transaction::adds) &&
+         step.arguments.boolean("transactional").value_or(true) && !actor.sessions.empty() &&
+         actor.sessions.back()->transactional_id();
+}
+
 bool is_reaction(Callback callback) {
   return callback >= Callback::on_error;
 }
@@ -22,7 +32,8 @@ bool is_refusal_by_group(const std::string& outcome) {
 
 Callback reaction_to(const std::string& outcome) {
   const auto code = protocol::parse_error_code(outcome);
-  if (is_refusal_by_group(outcome) || (code && reaction_of(*code) == protocol::Reaction::abort))
+  if (outcome == refused_write || is_refusal_by_group(outcome) ||
+      (code && reaction_of(*code) == protocol::Reaction::abort))
     return Callback::on_error;
   const bool is_timeout = code ? protocol::is_retriable(*code)
                                : outcome == "UNKNOWN_OUTCOME" || outcome == "CANNOT_CONNECT";
@@ -58,10 +69,7 @@ void CallbackRunner::schedule(Callback callback, const std::vector<int>& partiti
 }
 
 void CallbackRunner::take_over(const std::vector<int>& partitions) {
-  for (const int it : partitions) {
-    flow(it).is_owned = true;
-    if (program_.reloads_state()) flow(it).progress = {};
-  }
+  for (const int it : partitions) flow(it).is_owned = true;
   if (!partitions.empty()) actor_.instance.assigned_generation = instance_.identity(stage_).second;
   report_owned();
   schedule(Callback::on_assigned, partitions);
@@ -101,6 +109,10 @@ std::optional<Instance::Life> CallbackRunner::run_local_steps() {
       pop();
       end_callback(item);
     } else if (is_skipped(item)) {
+      // The broker has not heard of this transaction, so the client aborts it without a request.
+      if (item.step->verb->id == Verb::end_txn && !actor_.is_in_transaction() &&
+          actor_.must_abort && !is_transactional_step(*item.step, actor_))
+        actor_.leave_transaction();
       pop();
     } else if (item.step->verb->kind == VerbKind::control) {
       pop();
@@ -111,7 +123,7 @@ std::optional<Instance::Life> CallbackRunner::run_local_steps() {
       return std::nullopt;
     }
   }
-  if (!instance_.ending && instance_.life == Instance::Life::stopping) return Instance::Life::down;
+  if (!instance_.ending && instance_.life == Instance::Life::stopping) return instance_.after_stop;
   return instance_.ending;
 }
 
@@ -120,6 +132,9 @@ void CallbackRunner::run_next_step(const TurnFault& fault) {
   const Step& step = *item.step;
   enter(item);
   if (fails_overdue_recovery(step)) return react(item, "STALLED");
+  if (fault.kind == MessageFault::refusal) return refuse(item, "it is refused, and has no effect");
+  if (actor_.must_abort && is_transactional_step(step, actor_))
+    return refuse(item, "the client allows only an abort of this transaction");
   if (!actor_.instance.recovery_target) host_.note_start(step);
   const Stepped stepped = fault.kind == MessageFault::none
                               ? host_.stepper().start(step, {"UNSTABLE_OFFSET_COMMIT"})
@@ -142,6 +157,15 @@ void CallbackRunner::run_next_step(const TurnFault& fault) {
     if (is_repeated) actor_.instance.sequence = sequence;
   }
   host_.note_end({&step, run.answer.outcome, std::move(remark)}, &run);
+}
+
+void CallbackRunner::refuse(const AgendaItem& item, const std::string& remark) {
+  const bool is_transactional = is_transactional_step(*item.step, actor_);
+  if (is_transactional) actor_.has_transaction_failed = actor_.must_abort = true;
+  const char* outcome = is_transactional ? "TRANSACTION_ABORTABLE" : refused_write;
+  instance_.sequence_in_doubt = std::exchange(actor_.instance.sequence, {});
+  react(item, outcome);
+  host_.note_end({item.step, outcome, remark});
 }
 
 // A waiting recovery gets a turn only if the log is stable, or its deadline has passed.
@@ -303,8 +327,8 @@ bool CallbackRunner::run_control(const AgendaItem& item) {
   if (verb == Verb::rollback || verb == Verb::rewind) return restore(item);
   if (verb == Verb::seek) seek(item);
   if (verb == Verb::keep) flow(item.partition).is_kept = true;
-  if (verb == Verb::restart) instance_.ending = Instance::Life::down;
-  if (verb == Verb::exit) instance_.ending = Instance::Life::exited;
+  if (verb == Verb::restart) end_process(item, Instance::Life::down);
+  if (verb == Verb::exit) end_process(item, Instance::Life::exited);
   if (verb != Verb::retry && verb != Verb::ignore) return true;
   drop_steps();
   pop();
@@ -315,6 +339,20 @@ bool CallbackRunner::run_control(const AgendaItem& item) {
     actor_.has_transaction_failed = false;
   }
   return false;
+}
+
+// A consumer that is closed revokes its partitions, with the positions of the failed work.
+void CallbackRunner::end_process(const AgendaItem& item, Instance::Life life) {
+  if (!instance_.may_close || !is_reaction(item.callback) || item.step->in_worker->is_default ||
+      instance_.life == Instance::Life::stopping) {
+    instance_.ending = life;
+    return;
+  }
+  instance_.life = Instance::Life::stopping;
+  instance_.after_stop = life;
+  instance_.agenda.clear();
+  actor_.must_abort = actor_.has_transaction_failed;
+  schedule(instance_.is_evicted ? Callback::on_lost : Callback::on_revoked, instance_.owned());
 }
 
 // An abort undoes the work on all partitions of its producer.
@@ -333,7 +371,10 @@ bool CallbackRunner::restore(const AgendaItem& item) {
 
 void CallbackRunner::seek(const AgendaItem& item) {
   const std::optional<std::string> to = item.step->arguments.text("to");
-  ReadProgress& progress = flow(item.partition).progress = {};
+  ReadProgress& progress = flow(item.partition).progress;
+  // A reaction starts over. But what `keep` has carried into a new assignment stays.
+  if (item.callback != Callback::on_assigned) progress = {};
+  progress.position.reset();
   if (to == "earliest") progress.position = 0;
   if (to != "state") return;
   const KeyedState& state = actor_.state_of(item.partition);

@@ -10,6 +10,8 @@ namespace fencepost::scenario {
 struct TurnFault {
   MessageFault kind = MessageFault::none;
   std::string name = {};  // of a late request
+  // False for a written turn without `closes`. Counterexamples of 0.5.0 depend on that.
+  bool may_close = true;
 };
 
 class CallbackRunner {
@@ -40,6 +42,7 @@ class CallbackRunner {
   bool is_skipped(const AgendaItem& item);
   bool fails_overdue_recovery(const Step& step);
   std::string note_wait(const Step& step, const std::string& outcome);
+  void refuse(const AgendaItem& item, const std::string& remark);
   void take_success(const AgendaItem& item);
   void take_batch(PartitionFlow& it);
   void react(const AgendaItem& item, const std::string& outcome);
@@ -50,6 +53,7 @@ class CallbackRunner {
   void report_owned();
   void save_progress();
   bool run_control(const AgendaItem& item);
+  void end_process(const AgendaItem& item, Instance::Life life);
   bool restore(const AgendaItem& item);
   void seek(const AgendaItem& item);
 

@@ -19,6 +19,8 @@ InstanceProgram::InstanceProgram(const Scenario& scenario, const Variant& varian
                                (step.arguments.has("offsets") || step.arguments.has("with_offset"));
     if (const auto store = state_store_of(step); store && step.verb->duty == Duty::write)
       stores.insert(store->topic);
+    revokes_at_close |= (step.verb->id == Verb::restart || step.verb->id == Verb::exit) &&
+                        !step.in_worker->is_default && worker.written.find("on_revoked") != nullptr;
   }
 }
 

@@ -42,7 +42,9 @@ struct InstanceProgram {
   bool has_conditions = false;  // a step has `when`
   bool captures_generation = false;
   bool commits_without_records = false;  // it sends offsets outside its loop and its timer
-  std::set<std::string> stores;          // the topics and tables to which it writes its state
+  // A written reaction ends the process, and closing its consumer runs a written on_revoked.
+  bool revokes_at_close = false;
+  std::set<std::string> stores;  // the topics and tables to which it writes its state
 };
 
 // How far an instance has read a partition.
@@ -79,11 +81,14 @@ struct Instance {
     doubtful,   // the group has refused a commit, so the next poll asks it first
     must_join,  // under the consumer protocol, also to report a revocation
     joining,    // its JoinGroup waits for the other members
+    rejoined,   // the rebalance ended during a callback, and the next poll shows the result
   };
 
   const InstanceProgram* program = nullptr;
   Life life = Life::down;
   std::optional<Life> ending = {};  // what it becomes at the end of this turn
+  Life after_stop = Life::down;
+  bool may_close = false;  // in this turn
   Standing standing = Standing::settled;
   bool is_evicted = false;  // and knows it
   int join_rank = 0;        // among those that are joining

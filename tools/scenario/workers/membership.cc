@@ -76,6 +76,12 @@ void Membership::go_on(Instance& instance) {
 
 void Membership::rebalance(Instance& instance) {
   if (!is_classic(instance)) return reconcile(instance);
+  if (instance.standing == Instance::Standing::rejoined) {
+    instance.actor(stage_).instance.outdated_generation.reset();
+    host_.note_end({&instance.program->turn_step(TurnKind::rebalance), "NONE",
+                    assignment_remark(instance, stage_)});
+    return take_assignment(instance);
+  }
   if (instance.standing < Instance::Standing::must_join) {
     instance.standing = Instance::Standing::settled;
     take_news(instance, send(instance.program->client_step(Verb::heartbeat)));
@@ -136,7 +142,9 @@ void Membership::complete_round(Instance& first) {
     // The repeated requests have to arrive before the one that ends the round.
     if (it == members.back() && members.size() > 1) stage_.world().advance(milliseconds(200));
     forget_eviction(*it);
-    it->actor(stage_).instance.member_order = order;
+    InstanceMemory& memory = it->actor(stage_).instance;
+    memory.member_order = order;
+    if (!it->agenda.empty()) memory.outdated_generation = it->identity(stage_).second;
     host_.stepper().start(it->program->client_step(Verb::join));
   }
   std::vector<std::shared_ptr<StepRun>> runs(members.size());
@@ -144,17 +152,23 @@ void Membership::complete_round(Instance& first) {
     runs[i] = host_.stepper().finish(*members[i]->program->client_step(Verb::join).as).run;
     members[i]->standing = Instance::Standing::must_join;
   }
-  for (std::size_t i = 0; i < members.size(); ++i) {
-    const std::string& outcome = runs[i]->answer.outcome;
-    if (outcome == "NONE") schedule_assignment(*members[i]);
-    host_.note_end(
-        {runs[i]->step, outcome, outcome == "NONE" ? assignment_remark(*members[i], stage_) : ""},
-        runs[i].get());
-    if (outcome == "NONE")
-      go_on(*members[i]);
-    else
-      take_news(*members[i], outcome);
+  for (std::size_t i = 0; i < members.size(); ++i) take_join_result(*members[i], *runs[i]);
+}
+
+void Membership::take_join_result(Instance& instance, StepRun& run) {
+  const std::string& outcome = run.answer.outcome;
+  if (outcome != "NONE") {
+    instance.actor(stage_).instance.outdated_generation.reset();
+    host_.note_end({run.step, outcome}, &run);
+    return take_news(instance, outcome);
   }
+  if (!instance.agenda.empty()) {
+    instance.standing = Instance::Standing::rejoined;
+    return host_.note_end({run.step, outcome, "the new generation shows at its next poll"}, &run);
+  }
+  schedule_assignment(instance);
+  host_.note_end({run.step, outcome, assignment_remark(instance, stage_)}, &run);
+  go_on(instance);
 }
 
 void Membership::take_assignment(Instance& instance) {
@@ -264,6 +278,10 @@ void Membership::crash(Instance& instance) {
 }
 
 void Membership::end_process(Instance& instance, Instance::Life life) {
+  if (instance.standing == Instance::Standing::joining)
+    for (Instance& other : instances_)
+      if (is_joining_with(other, instance) && other.join_rank > instance.join_rank)
+        --other.join_rank;
   const bool stays = instance.program->worker.is_static && is_classic(instance);
   if (!stays && instance.is_member(stage_, host_.look())) send(instance.program->leave_step());
   stage_.retire(instance.program->name);

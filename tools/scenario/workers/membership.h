@@ -39,6 +39,7 @@ class Membership {
   void take_news(Instance& instance, const std::string& outcome);
   void announce_join(Instance& instance);
   void complete_round(Instance& first);
+  void take_join_result(Instance& instance, StepRun& run);
   void schedule_assignment(Instance& instance);
   void take_assignment(Instance& instance);
   void forget_eviction(Instance& instance);

@@ -106,9 +106,10 @@ void StateKey::add_flow(Digest& digest, const Instance& instance, int partition)
   const Actor& actor = instance.actor(stage_);
   const PartitionFlow& flow = instance.flows[static_cast<std::size_t>(partition)];
   const ProducerMemory& producer = actor.producer(partition);
-  add_list(digest, {flow.is_owned, flow.is_kept, static_cast<std::int64_t>(flow.has_run.to_ulong()),
-                    producer.is_in_transaction(), producer.has_transaction_failed,
-                    std::ssize(producer.added_partitions), std::ssize(producer.added_groups)});
+  add_list(digest,
+           {flow.is_owned, flow.is_kept, static_cast<std::int64_t>(flow.has_run.to_ulong()),
+            producer.is_in_transaction(), producer.has_transaction_failed, producer.must_abort,
+            std::ssize(producer.added_partitions), std::ssize(producer.added_groups)});
   add_state(digest, actor.state_of(partition));
   add_read_progress(digest, flow.progress);
   add_state(digest, flow.saved_state);
@@ -142,10 +143,12 @@ std::uint64_t StateKey::of(const Instance& instance) {
   add_list(digest,
            {static_cast<std::int64_t>(instance.standing),
             instance.standing == Instance::Standing::joining ? instance.join_rank : 0,
-            instance.is_evicted, actor.instance.sequence.has_value(),
+            instance.is_evicted, static_cast<std::int64_t>(instance.after_stop),
+            actor.instance.sequence.has_value(),
             program.captures_generation && actor.instance.assigned_generation == identity.second});
   add_member(digest, program.worker.group, identity);
-  if (program.has_protocol(Worker::Protocol::consumer) || program.worker.is_static)
+  if (program.has_protocol(Worker::Protocol::consumer) || program.worker.is_static ||
+      instance.standing == Instance::Standing::rejoined)
     for (const int it : instance.assignment(stage_)) digest.add(it);
   for (const AgendaItem& it : instance.agenda) {
     digest.add(it.step == nullptr ? -1 - it.partition
@@ -198,11 +201,13 @@ void StateKey::add_log(Digest& digest, const minibroker::PartitionState& log) {
   const bool is_store = rules_.stores.contains(log.topic);
   const bool has_offsets =
       rules_.consumed.contains(log.topic) || rules_.inspected.contains(log.topic);
-  std::map<std::string_view, std::string_view> last_values;
+  std::map<std::string_view, std::string_view> last_values, last_written;
   std::map<std::pair<minibroker::BatchState, std::string_view>, std::int64_t> copies;
   for (const minibroker::BatchSummary& batch : log.batches) {
     if (batch.state == minibroker::BatchState::aborted && !rules_.reads_aborted) continue;
     for (const std::string_view record : batch.records) {
+      if (is_store && rules_.reads_aborted)
+        last_written[record.substr(0, record.rfind('='))] = record;
       if (is_store && is_committed_data(batch) && batch.last_offset < log.last_stable_offset) {
         last_values[record.substr(0, record.rfind('='))] = record;
       } else if (++copies[{batch.state, record}] <= rules_.copies_max) {
@@ -215,6 +220,7 @@ void StateKey::add_log(Digest& digest, const minibroker::PartitionState& log) {
     }
   }
   for (const auto& [key, record] : last_values) digest.add(record);
+  for (const auto& [key, record] : last_written) digest.add(record);
 }
 
 std::uint64_t StateKey::of(std::span<const Instance> instances, std::span<const LateMessage> late,

@@ -22,15 +22,60 @@ bool has_unstable_offset(const Step& step, const TopicPartition& partition,
          });
 }
 
-bool has_input(const Step& consume, std::int64_t position, const minibroker::PartitionState& log) {
-  if (position < log.log_start_offset || position > log.log_end_offset) return true;
+// The number of records that a consumer can read from that position on, counted up to `limit`.
+std::int64_t readable_records(const Step& consume, std::int64_t position,
+                              const minibroker::PartitionState& log, std::int64_t limit) {
   const bool reads_all = consume.arguments.text("isolation") == "read_uncommitted";
   const std::int64_t end = reads_all ? log.high_watermark : log.last_stable_offset;
+  std::int64_t count = 0;
   auto batch =
       std::ranges::lower_bound(log.batches, position, {}, &minibroker::BatchSummary::last_offset);
-  for (; batch != log.batches.end() && batch->base_offset < end; ++batch)
-    if (!batch->records.empty() && (reads_all || is_committed_data(*batch))) return true;
-  return false;
+  for (; batch != log.batches.end() && batch->base_offset < end && count < limit; ++batch)
+    if (reads_all || is_committed_data(*batch))
+      count +=
+          std::min<std::int64_t>(std::ssize(batch->records), batch->last_offset + 1 - position);
+  return std::min(count, limit);
+}
+
+bool has_input(const Step& consume, std::int64_t position, const minibroker::PartitionState& log) {
+  return position < log.log_start_offset || position > log.log_end_offset ||
+         readable_records(consume, position, log, 1) > 0;
+}
+
+// Returns -1 if the group has none.
+std::int64_t offset_of_group(const Step& consume, const TopicPartition& input,
+                             const ClusterView& view) {
+  if (const minibroker::GroupState* group =
+          view.group(consume.arguments.text("group").value_or("")))
+    for (const minibroker::CommittedOffset& offset : group->offsets)
+      if (!offset.is_pending && offset.topic == input.topic && offset.partition == input.partition)
+        return offset.offset;
+  return -1;
+}
+
+bool works_during_rebalance(const Instance& instance) {
+  return instance.standing == Instance::Standing::joining &&
+         instance.program->has_protocol(Worker::Protocol::cooperative);
+}
+
+// What holds between any two turns.
+void check_invariants(const Instance& instance, const Stage& stage) {
+  CHECK(!instance.ending);
+  CHECK(instance.is_alive() == stage.actors().contains(instance.program->name));
+  CHECK(std::ssize(instance.flows) ==
+        (instance.is_alive() ? instance.program->worker.partitions : 0));
+  if (instance.agenda.empty()) {
+    CHECK(instance.life != Instance::Life::stopping);
+  } else {
+    CHECK(instance.agenda.front().step != nullptr && instance.agenda.back().step == nullptr);
+    CHECK(instance.standing != Instance::Standing::joining || works_during_rebalance(instance));
+  }
+  if (!instance.is_alive()) return;
+  const InstanceMemory& memory = instance.actor(stage).instance;
+  CHECK(memory.outdated_generation.has_value() ==
+        (instance.standing == Instance::Standing::rejoined));
+  CHECK(std::ssize(memory.owned) ==
+        std::ranges::count(instance.flows, true, &PartitionFlow::is_owned));
 }
 
 bool is_next_step_blocked(const Instance& instance, const Stage& stage, const ClusterView& view) {
@@ -87,7 +132,7 @@ void Workers::add_turns(std::size_t index, const Stage& stage, const ClusterView
     return list.push_back(
         {is_next_step_blocked(it, stage, view) ? TurnKind::wait : TurnKind::step, index});
   if (has_group_news(it, stage, view)) list.push_back({TurnKind::rebalance, index});
-  if (it.standing != Instance::Standing::settled) return;
+  if (it.standing != Instance::Standing::settled && !works_during_rebalance(it)) return;
   if (!partitions_with_buffer(it).empty()) list.push_back({TurnKind::timer, index});
   const Step& consume = *it.program->steps(Callback::loop).front();
   for (const int partition : it.owned()) {
@@ -111,16 +156,38 @@ std::vector<Turn> Workers::turns(const Stage& stage, const ClusterView& view) co
   for (std::size_t i = 0; i < instances_.size(); ++i)
     if (can_end_round(instances_[i], instances_, stage, view))
       list.push_back({TurnKind::rebalance, i});
-  if (!list.empty()) return list;
-  for (std::size_t i = 0; i < instances_.size(); ++i) add_turns(i, stage, view, list);
-  // A timeout while a running instance could move is a fault, for which the budget has `clock`.
-  const auto is_work = [](const Turn& it) {
+  const bool is_ending = !list.empty();
+  for (std::size_t i = 0; i < instances_.size(); ++i)
+    if (!is_ending || works_during_rebalance(instances_[i])) add_turns(i, stage, view, list);
+  // A timeout while a running instance could move is a fault, for which the budget has `clock`. A
+  // start and new input can come at any time.
+  const auto is_work = [this](const Turn& it) {
+    if (it.kind == TurnKind::poll)
+      return !instances_[it.instance]
+                  .flows[static_cast<std::size_t>(it.partition)]
+                  .progress.position;
     return it.kind != TurnKind::wait && it.kind != TurnKind::start;
   };
   if (std::ranges::any_of(list, is_work))
     std::erase_if(list, [](const Turn& it) { return it.kind == TurnKind::wait; });
   std::ranges::sort(list);
   list.erase(std::unique(list.begin(), list.end()), list.end());
+  return list;
+}
+
+// A poll without a position may also return nothing, and only fetch that position.
+std::vector<Turn> Workers::shorter_polls(const Turn& poll, const ClusterView& view) const {
+  std::vector<Turn> list;
+  if (poll.kind != TurnKind::poll) return list;
+  const Instance& instance = instances_[poll.instance];
+  const Step& consume = *instance.program->steps(Callback::loop).front();
+  const TopicPartition input{instance.program->worker.input, poll.partition};
+  const auto position = instance.flows[static_cast<std::size_t>(poll.partition)].progress.position;
+  const std::int64_t all = readable_records(
+      consume, position.value_or(offset_of_group(consume, input, view)), *view.log_or_table(input),
+      consume.arguments.integer("max_records").value_or(500));
+  for (int records = position ? 1 : 0; records < all; ++records)
+    list.push_back({poll.kind, poll.instance, poll.partition, records});
   return list;
 }
 
@@ -147,6 +214,10 @@ const Step* Workers::write_of(const Turn& turn) const {
 
 void Workers::take(const Turn& turn, WorkerHost& host, const TurnFault& fault) {
   Instance& instance = instances_.at(turn.instance);
+  CHECK(instance.is_alive() == (turn.kind != TurnKind::start));
+  CHECK(fault.kind == MessageFault::none || write_of(turn) != nullptr);
+  instance.may_close =
+      fault.may_close && turn.kind == TurnKind::step && instance.program->revokes_at_close;
   Membership membership(instances_, host);
   if (turn.kind == TurnKind::rebalance)
     membership.rebalance(instance);
@@ -163,13 +234,14 @@ void Workers::take(const Turn& turn, WorkerHost& host, const TurnFault& fault) {
       instance.standing == Instance::Standing::must_join)
     membership.rebalance(instance);
   if (host.stepper().stage().now() - last_heartbeat_ > std::chrono::seconds(2)) pass_time({}, host);
+  for (const Instance& each : instances_) check_invariants(each, host.stepper().stage());
 }
 
 void Workers::run_callbacks(const Turn& turn, WorkerHost& host, const TurnFault& fault) {
   Instance& instance = instances_[turn.instance];
   const InstanceProgram& program = *instance.program;
   Stage& stage = host.stepper().stage();
-  const Actor& actor = stage.actor(program.name);
+  Actor& actor = stage.actor(program.name);
   CallbackRunner runner(instance, host);
   if (turn.kind == TurnKind::start) {
     std::vector<int> all(static_cast<std::size_t>(program.worker.partitions));
@@ -195,7 +267,9 @@ void Workers::run_callbacks(const Turn& turn, WorkerHost& host, const TurnFault&
           {fault.name, StateKey(plan_->rules, stage, host.look()).of(instance),
            actor.sessions.empty() ? client::ProducerIdentity() : actor.sessions.back()->identity(),
            program.worker.group, instance.identity(stage)});
+    if (turn.records >= 0) actor.instance.poll_records = turn.records;
     runner.run_next_step(fault);
+    actor.instance.poll_records.reset();
     if (!host.stepper().is_late(fault.name)) note_release(fault.name);
   }
   Membership(instances_, host).go_on(instance);
@@ -227,12 +301,15 @@ void Workers::note_release(const std::string& name) {
   std::erase_if(late_, [&name](const LateMessage& it) { return it.name == name; });
 }
 
-std::string turn_text(const Workers& workers, const Turn& turn) {
-  const Step& step = workers.instances()[turn.instance].program->turn_step(turn.kind);
-  return step.actor + ".turn: " +
-         (turn.partition == 0
-              ? step.source
-              : fmt::format("{{kind: {}, partition: {}}}", step.source, turn.partition));
+std::string turn_text(const Workers& workers, const Turn& turn, bool fails) {
+  const InstanceProgram& program = *workers.instances()[turn.instance].program;
+  std::string more;
+  if (turn.partition != 0) more += fmt::format(", partition: {}", turn.partition);
+  if (turn.records >= 0) more += fmt::format(", records: {}", turn.records);
+  if (fails) more += ", fails: true";
+  if (turn.kind == TurnKind::step && program.revokes_at_close) more += ", closes: true";
+  const std::string& kind = program.turn_step(turn.kind).source;
+  return program.name + ".turn: " + (more.empty() ? kind : "{kind: " + kind + more + "}");
 }
 
 }  // namespace fencepost::scenario

@@ -18,7 +18,9 @@ class Workers {
   // The possible turns without faults, sorted. Empty when all instances are idle.
   [[nodiscard]] std::vector<Turn> turns(const Stage& stage, const ClusterView& view) const;
   [[nodiscard]] std::vector<Turn> fault_turns(const Stage& stage, const ClusterView& view) const;
-  // Whether a rebalance is about to end. Nothing else should happen before the next turn.
+  // The same poll with each smaller number of records. Empty for any other turn.
+  [[nodiscard]] std::vector<Turn> shorter_polls(const Turn& poll, const ClusterView& view) const;
+  // Whether a rebalance is about to end. Only its members should move before that.
   [[nodiscard]] bool is_ending_round(const Stage& stage, const ClusterView& view) const;
   // The step of the turn if it writes to Kafka or a table, and nullptr otherwise.
   [[nodiscard]] const Step* write_of(const Turn& turn) const;
@@ -54,6 +56,6 @@ class Workers {
 };
 
 // As a step writes it: "W1.turn: step".
-std::string turn_text(const Workers& workers, const Turn& turn);
+std::string turn_text(const Workers& workers, const Turn& turn, bool fails = false);
 
 }  // namespace fencepost::scenario

@@ -1,0 +1,184 @@
+#!/usr/bin/env python3
+"""The choices, defaults and reductions of `explore`. Each case has a design that only one of them
+refutes, beside its repair. The mutants in tests/mutants/search have to fail here.
+
+usage: worker_search.py FENCEPOST [CASE...]
+"""
+
+import json
+import subprocess
+import sys
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "interop"))
+import cases
+
+CONSUME, TRANSFORM = {"consume": "in-$partition"}, {"transform": "out-$partition"}
+ABORT, PLAIN_COMMIT = {"end_txn": "abort"}, {"offset_commit": {"offsets": "consumed"}}
+COMMIT = [{"txn_offset_commit": {"offsets": "consumed"}}, {"end_txn": "commit"}]
+INIT, RECOVER = {"init_producer_id": "sum-$partition"}, {"recover": "state-$partition"}
+SUM = [CONSUME, "fold", {"snapshot": "state-$partition"}]
+JOIN = {"group": "g", "topics": "in"}
+WRITER = {"on_assigned": [INIT, RECOVER], "loop": SUM + COMMIT}
+RELAY = {"on_start": [{"init_producer_id": "t-$instance"}], "loop": [CONSUME, TRANSFORM, *COMMIT]}
+UNGUARDED = {"loop": [CONSUME, {"load": "db-$partition", "when": "first"}, {"fold": "skip"}, {"store": "db-$partition"}, PLAIN_COMMIT]}
+SEEKS = [{"load": "db-$partition"}, {"seek": "state"}]
+TWO, AT_LEAST_ONCE = {"instances": 2}, {"except": "each_input_is_output_once"}
+
+
+def explore(worker, budget, *options, partitions=1, **keys):
+    topics = {name: {"partitions": partitions} for name in ("in", "out", "state")}
+    file = {"title": "t", "topics": topics, "tables": "db", "explore": budget, **keys}
+    if worker:
+        file["workers"] = {"W": {"join": JOIN} | worker}
+    command = [sys.argv[1], "explore", "-", "--json", "--strict", *options]
+    done = subprocess.run(command, input=json.dumps(file), capture_output=True, text=True, check=False)
+    assert done.returncode in (0, 1), done.stderr
+    return json.loads(done.stdout) | {"passes": done.returncode == 0}
+
+
+def passes(*arguments, **keys):
+    result = explore(*arguments, **keys)
+    assert result["passes"], result
+    return result
+
+
+def breaks(words, *arguments, **keys):
+    result = explore(*arguments, **keys)
+    assert result.get("replayed") and words in "\n".join([*result["schedule"], result["why"]]), result
+    subprocess.run([sys.argv[1], "run", "-", "--strict"], input=result["scenario"], capture_output=True, text=True, check=True)
+    return result
+
+
+def is_unchecked(words, *arguments, **keys):
+    result = explore(*arguments, **keys)
+    assert result["ok"] and not result["passes"] and words in str(result["properties"]), result
+
+
+def batch(*records, partition=0):
+    return [{"S.produce": {"to": f"in-{partition}", "records": records}}]
+
+
+def small_searches_keep_their_size():
+    script = [{f"{actor}.{verb}": value} for actor in "PQ" for verb, value in [("init_producer_id", "t"), ("produce", {"to": "out-0", "value": actor}), ("end_txn", "commit")]]
+    sizes = [
+        [passes(worker, budget, *options, **keys)["states"] for options in ([], ["--unreduced"])]
+        for worker, budget, keys in [
+            (None, {"held": 1}, {"steps": script, "always": "all_or_nothing"}),
+            (WRITER | TWO, {"faults": 0}, {}),
+            (WRITER, {"actor_crashes": 1, "failed_writes": 1}, {}),
+        ]
+    ]
+    sizes.append(passes(WRITER | TWO, {"stalls": 1})["states"])
+    assert sizes == [[438, 483], [55, 321], [47, 726], 676], sizes
+
+
+def a_poll_can_end_inside_a_batch():
+    breaks("is stale", UNGUARDED | TWO, {"stalls": 1}, steps=batch("a=1", "a=2"))
+
+
+def each_step_of_the_reaction_to_an_error_is_needed():
+    reaction = [ABORT, "rollback", "rewind"]
+    passes(WRITER | {"on_error": reaction}, {"failed_writes": 1})
+    for left_out, harm in zip(reaction, ["allows only an abort", "twice", "a=1"], strict=True):
+        breaks(harm, WRITER | {"on_error": [step for step in reaction if step != left_out]}, {"failed_writes": 1})
+
+
+def a_cooperative_member_works_during_a_rebalance():
+    relay = RELAY | TWO | {"join": JOIN | {"assignor": "cooperative_sticky"}}
+    breaks("ILLEGAL_GENERATION", relay | {"on_error": [ABORT]}, {"faults": 0})
+    passes(relay | {"on_error": [ABORT, "rewind"]}, {"stops": 1})
+    passes(RELAY | TWO | {"on_error": [ABORT]}, {"faults": 0})
+
+
+def closing_a_consumer_revokes_its_partitions():
+    relay = {"loop": [CONSUME, TRANSFORM], "on_revoked": [PLAIN_COMMIT]}
+    breaks("W.offset_commit", relay | {"on_error": "restart"}, {"failed_writes": 1}, **AT_LEAST_ONCE)
+    passes(relay | {"on_error": ["rewind", "restart"]}, {"failed_writes": 1}, **AT_LEAST_ONCE)
+
+
+def any_marker_can_be_the_late_one():
+    writes = [{"P.produce": {"to": f"out-{index}", "key": "k", "value": "v"}} for index in range(3)]
+    for index in range(3):
+        read = {"R.read": f"out-{index}", "require": {"records": ["k=v"]}}
+        steps = [{"P.init_producer_id": "t"}, *writes, {"P.end_txn": "commit"}, {"note": "done"}, read]
+        breaks("held as", None, {"held_markers": 1}, partitions=3, brokers=3, steps=steps)
+
+
+def the_default_budget_separates_the_markers_of_offsets_and_state():
+    recover = {"recover": {"from": "state-$partition", "bound": "last_stable_offset"}, "when": "first"}
+    worker = TWO | {"loop": [CONSUME, recover, INIT | {"when": "first"}, *SUM[1:], *COMMIT]}
+    assert "at different times" in str(passes(worker, {"held_markers": 1})["never_reached"])
+    breaks("held as", worker, {"faults": 1})
+
+
+def a_write_that_only_the_leader_has_can_be_lost():
+    def relay(acks):
+        return {"loop": [CONSUME, {"transform": {"to": "out-$partition", "acks": acks}}, PLAIN_COMMIT]}
+
+    for acks in (0, 1):
+        breaks("before a follower", relay(acks), {}, **AT_LEAST_ONCE)
+    passes(relay("all"), {}, **AT_LEAST_ONCE)
+    is_unchecked("replicated topic", relay(1), {"crashes": 1, "crash_at": "between_steps"}, **AT_LEAST_ONCE)
+    is_unchecked("no transaction", RELAY | {"loop": relay(1)["loop"][:2] + COMMIT}, {"faults": 1})
+
+
+def a_kept_buffer_stays():
+    sink = {"on_assigned": SEEKS, "loop": [CONSUME], "on_timer": ["fold", {"store": {"table": "db-$partition", "with_offset": True}}]}
+    passes(sink, {"stalls": 1})
+    breaks("twice", sink | {"on_lost": "keep"}, {"stalls": 1})
+
+
+def a_checkpoint_is_no_result():
+    store = {"store": {"table": "db-$partition", "with_offset": True}}
+    passes({"on_assigned": SEEKS, "loop": [CONSUME, TRANSFORM, store]}, {}, **AT_LEAST_ONCE)
+    breaks("in topic out", {"on_assigned": SEEKS, "loop": [CONSUME, store, TRANSFORM]}, {}, **AT_LEAST_ONCE)
+
+
+def an_uncommitted_reader_gets_aborted_input():
+    consume = {"consume": {"from": "in-$partition", "isolation": "read_uncommitted"}}
+    breaks("aborted", RELAY | {"loop": [consume, TRANSFORM, *COMMIT]}, {})
+
+
+def a_number_of_faults_limits_the_default_and_a_kind_replaces_it():
+    limited = passes(WRITER, {"faults": 1})
+    assert limited["faults"] == 1 and all(limited["tried"].values()), limited
+    assert [kind for kind, is_tried in passes(WRITER, {"stops": 1})["tried"].items() if is_tried] == ["stops"]
+
+
+def a_pass_says_what_it_never_reached():
+    assert "beside the new one" in str(passes(UNGUARDED, {"stalls": 1})["never_reached"])
+    for records in (["a=1"], ["a=1", "b=1"]):
+        is_unchecked("written twice", UNGUARDED | TWO, {"stalls": 1}, steps=batch(*records))
+    is_unchecked("no fault", UNGUARDED, {"held_markers": 1})
+
+
+def a_bug_of_kafka_is_named_and_not_held_against_a_design():
+    for bug, budget, keys in [
+        ("KAFKA-19446", {"held_markers": 1}, {"as_version": "4.1"}),
+        ("KAFKA-20734", {"crashes": 1, "crash_at": "between_steps"}, {"brokers": 3}),
+        ("KAFKA-17754", {"held_markers": 1}, {"as_version": "3.9"}),
+    ]:
+        assert bug in str(breaks("", RELAY, budget, **keys).get("known_bugs")), bug
+        assert bug in str(passes(RELAY, {"faults": 1}, **keys).get("known_bugs")), bug
+    own_mistake = breaks("", RELAY | {"on_timeout": [ABORT]}, {"held": 1}, as_version="3.9")
+    assert "known_bugs" not in own_mistake, own_mistake
+
+
+def why_shows_both_halves_of_the_single_writer():
+    worker = WRITER | TWO | {"on_assigned": [{"init_producer_id": "t-$unique"}, RECOVER], "on_lost": ["rewind"]}
+    results = {(line["step"], line["change"]): line["result"] for line in passes(worker, {"stalls": 1}, "--why")["safeguards"]}
+    for safeguard in [("loop: txn_offset_commit", "without the generation"), ("on_assigned: recover", "with bound: last_stable_offset")]:
+        assert results[safeguard].startswith("after a stall, the snapshot"), results
+    assert results["on_lost: rewind", "without it"] == "not needed within these bounds", results
+
+
+def a_large_search_samples_first_and_shortens_what_it_finds():
+    steps = [step for index in range(3) for step in batch("a=1", "b=2", "a=3", "b=4", partition=index)]
+    result = breaks("the snapshot", {"instances": 3, "on_assigned": [RECOVER], "loop": [*SUM, PLAIN_COMMIT]}, {}, partitions=3, steps=steps)
+    assert result["samples"] > 0 and len(result["schedule"]) < 30, result
+
+
+if __name__ == "__main__":
+    names = sys.argv[2:] or [name for name, value in globals().items() if name.count("_") > 2 and callable(value)]
+    cases.run([(name, globals()[name]) for name in names])

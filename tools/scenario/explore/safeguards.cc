@@ -1,0 +1,115 @@
+#include "tools/scenario/explore/safeguards.h"
+
+#include <algorithm>
+
+#include "tools/scenario/language/answer.h"
+#include "tools/scenario/language/fold.h"
+#include "tools/scenario/language/values.h"
+
+namespace fencepost::scenario {
+
+namespace {
+
+// An argument, and the value with which it guards nothing.
+struct WeakValue {
+  Verb verb;
+  const char* argument;
+  const char* value;
+  bool is_default;
+  const char* change;
+};
+
+constexpr auto weak_values = std::to_array<WeakValue>({
+    {Verb::consume, "require_stable", "false", false, "without waiting for a stable offset"},
+    {Verb::txn_offset_commit, "member", "none", false, "without the generation"},
+    {Verb::recover, "bound", "last_stable_offset", false, "with bound: last_stable_offset"},
+    {Verb::recover, "isolation", "read_uncommitted", false, "with isolation: read_uncommitted"},
+    {Verb::fold, "replayed", "apply", true, "without skipping"},
+    {Verb::store, "compare_and_set", "false", true, "without the compare-and-set"},
+    {Verb::store, "with_offset", "false", true, "without the offset"},
+    {Verb::store, "deletes", "remove_row", true, "with deletes: remove_row"},
+});
+
+bool is_weak_already(const Step& step, const WeakValue& weak) {
+  if (!step.arguments.has(weak.argument)) return weak.is_default;
+  return step.arguments.text(weak.argument) == weak.value ||
+         step.arguments.boolean(weak.argument) == false;
+}
+
+// Without it there would be no result to judge.
+bool is_the_work_itself(const Step& step, const Scenario& scenario) {
+  return step.verb->id == Verb::consume || step.verb->id == Verb::fold ||
+         (step.verb->duty == Duty::write && step.in_worker->callback <= Callback::on_timer &&
+          !is_checkpoint(step, scenario));
+}
+
+bool drop_transactions(Step& step) {
+  if (step.verb->id == Verb::txn_offset_commit) step.verb = find_actor_verb("offset_commit");
+  return step.verb->transaction == Transaction::none || step.verb->duty == Duty::write;
+}
+
+bool use_unique_id(Step& step) {
+  if (step.verb->id == Verb::init_producer_id)
+    step.arguments.set("transactional_id", std::string("id-$unique"));
+  return true;
+}
+
+void add_safeguards(const Step& step, const Worker& worker, const Scenario& scenario,
+                    std::vector<Safeguard>& all) {
+  enum class Reach { line, whole_worker };
+  const Callback callback = step.in_worker->callback;
+  const auto add = [&](const char* change, Reach reach, const std::function<bool(Step&)>& weaken) {
+    const std::string_view name = callback_names.at(static_cast<std::size_t>(callback));
+    all.push_back({step.place, std::string(name) + ": " + std::string(step.verb->name), change,
+                   [=, place = step.place, instances = worker.instances](Step& other) {
+                     if (!other.in_worker || std::ranges::count(instances, other.actor) == 0)
+                       return true;
+                     const bool is_line =
+                         other.place == place && other.in_worker->callback == callback;
+                     return (reach == Reach::line && !is_line) || weaken(other);
+                   }});
+  };
+  const std::optional<std::string> id = step.arguments.text("transactional_id");
+  if (step.verb->id == Verb::init_producer_id && id && callback < Callback::on_revoked) {
+    add("without transactions", Reach::whole_worker, drop_transactions);
+    if (id->find("$unique") == std::string::npos)
+      add("with a new id each time", Reach::whole_worker, use_unique_id);
+  } else if (!is_the_work_itself(step, scenario)) {
+    add("without it", Reach::line, [](Step&) { return false; });
+  }
+  const bool stages_offsets = std::ranges::any_of(
+      scenario.steps, [](const Step& other) { return other.verb->id == Verb::txn_offset_commit; });
+  for (const WeakValue& weak : weak_values) {
+    if (weak.verb != step.verb->id || is_weak_already(step, weak) ||
+        (weak.verb == Verb::consume && !stages_offsets))
+      continue;
+    add(weak.change, Reach::line, [&weak](Step& other) {
+      other.arguments.set(
+          weak.argument,
+          parse_argument(*other.verb->find_argument(weak.argument), text_node(weak.value)).value());
+      return true;
+    });
+  }
+}
+
+}  // namespace
+
+std::vector<Safeguard> safeguards_of(const Scenario& scenario, const Variant& variant) {
+  std::vector<Safeguard> all;
+  for (const Worker& worker : variant.workers)
+    for (const Step& step : scenario.steps)
+      if (step.in_worker && step.actor == worker.instances.front() && step.runs_in(variant.name) &&
+          step.in_worker->partition == 0 && !step.in_worker->is_default &&
+          step.in_worker->callback != Callback::client)
+        add_safeguards(step, worker, scenario, all);
+  std::ranges::stable_sort(all, {}, &Safeguard::place);
+  return all;
+}
+
+Scenario without_safeguard(Scenario scenario, const Safeguard& safeguard) {
+  for (Step& step : std::exchange(scenario.steps, {}))
+    if (safeguard.weaken(step)) scenario.steps.push_back(std::move(step));
+  return scenario;
+}
+
+}  // namespace fencepost::scenario

@@ -1,0 +1,23 @@
+// The safeguards of a design, for `explore --why`. A search of the design without one shows what it
+// is for.
+#pragma once
+
+#include <functional>
+
+#include "tools/scenario/language/scenario.h"
+
+namespace fencepost::scenario {
+
+struct Safeguard {
+  Place place;
+  std::string step;    // "on_assigned: recover"
+  std::string change;  // "without it", "with bound: last_stable_offset"
+  // Changes a step of the scenario, if it belongs to the safeguard. Returns false to remove it.
+  std::function<bool(Step&)> weaken;
+};
+
+// The safeguards that the file has written for the variant's workers, in the order of their lines.
+std::vector<Safeguard> safeguards_of(const Scenario& scenario, const Variant& variant);
+Scenario without_safeguard(Scenario scenario, const Safeguard& safeguard);
+
+}  // namespace fencepost::scenario
