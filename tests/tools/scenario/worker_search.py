@@ -91,6 +91,11 @@ def a_cooperative_member_works_during_a_rebalance():
     passes(RELAY | TWO | {"on_error": [ABORT]}, {"faults": 0})
 
 
+def abandoned_transactions_do_not_multiply_the_states():
+    relay = RELAY | TWO | {"join": JOIN | {"assignor": "cooperative_sticky"}, "on_start": [{"init_producer_id": "t-$unique"}], "on_error": "restart"}
+    assert passes(relay, {"faults": 0}, steps=batch("a=1"))["states"] < 1000
+
+
 def closing_a_consumer_revokes_its_partitions():
     relay = {"loop": [CONSUME, TRANSFORM], "on_revoked": [PLAIN_COMMIT]}
     breaks("W.offset_commit", relay | {"on_error": "restart"}, {"failed_writes": 1}, **AT_LEAST_ONCE)

@@ -176,7 +176,9 @@ void StateKey::add_coordinators(Digest& digest) {
     own.add(it.state);
     own.add(view_.is_direct && it.started && stage_.now() - *it.started > it.timeout / 2);
     for (const std::string& partition : it.partitions) own.add(partition);
-    keys.push_back(key_of(own));
+    // A worker that restarts in a cycle abandons ever more transactions, which can only time out.
+    if (owners_[it.producer_id] != 0 || std::ranges::count(keys, key_of(own)) == 0)
+      keys.push_back(key_of(own));
   }
   for (const minibroker::GroupState& group : view_.groups) {
     Digest own;
@@ -203,14 +205,18 @@ void StateKey::add_log(Digest& digest, const minibroker::PartitionState& log) {
       rules_.consumed.contains(log.topic) || rules_.inspected.contains(log.topic);
   std::map<std::string_view, std::string_view> last_values, last_written;
   std::map<std::pair<minibroker::BatchState, std::string_view>, std::int64_t> copies;
+  std::set<std::string_view> abandoned;
   for (const minibroker::BatchSummary& batch : log.batches) {
     if (batch.state == minibroker::BatchState::aborted && !rules_.reads_aborted) continue;
+    const bool is_abandoned =
+        batch.state == minibroker::BatchState::open && owners_[batch.producer_id] == 0;
     for (const std::string_view record : batch.records) {
       if (is_store && rules_.reads_aborted)
         last_written[record.substr(0, record.rfind('='))] = record;
       if (is_store && is_committed_data(batch) && batch.last_offset < log.last_stable_offset) {
         last_values[record.substr(0, record.rfind('='))] = record;
-      } else if (++copies[{batch.state, record}] <= rules_.copies_max) {
+      } else if (is_abandoned ? abandoned.insert(record).second
+                              : ++copies[{batch.state, record}] <= rules_.copies_max) {
         digest.add(record);
         digest.add(batch.state == minibroker::BatchState::open
                        ? owners_[batch.producer_id]
