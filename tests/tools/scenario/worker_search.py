@@ -100,6 +100,8 @@ def closing_a_consumer_revokes_its_partitions():
     relay = {"loop": [CONSUME, TRANSFORM], "on_revoked": [PLAIN_COMMIT]}
     breaks("W.offset_commit", relay | {"on_error": "restart"}, {"failed_writes": 1}, **AT_LEAST_ONCE)
     passes(relay | {"on_error": ["rewind", "restart"]}, {"failed_writes": 1}, **AT_LEAST_ONCE)
+    flush = [TRANSFORM, *COMMIT]
+    passes(RELAY | {"loop": [CONSUME], "on_timer": flush, "on_revoked": flush, "on_timeout": "restart"}, {})
 
 
 def any_marker_can_be_the_late_one():

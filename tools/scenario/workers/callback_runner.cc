@@ -350,8 +350,12 @@ void CallbackRunner::end_process(const AgendaItem& item, Instance::Life life) {
   }
   instance_.life = Instance::Life::stopping;
   instance_.after_stop = life;
+  drop_steps();
+  const Step* failed = instance_.agenda.at(1).step;
+  // A client sends nothing more in a transaction that has failed, or whose end is in doubt.
+  actor_.must_abort = actor_.has_transaction_failed ||
+                      (failed->verb->id == Verb::end_txn && actor_.is_in_transaction());
   instance_.agenda.clear();
-  actor_.must_abort = actor_.has_transaction_failed;
   schedule(instance_.is_evicted ? Callback::on_lost : Callback::on_revoked, instance_.owned());
 }
 
