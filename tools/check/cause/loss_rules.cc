@@ -128,6 +128,26 @@ Cause early_commit(const Journey& it) {
       process)};
 }
 
+// Whether a backlog may have overflowed a queue with the record, or a crash, a shutdown or a
+// rebalance may have emptied one. The record must have been fetched, and a commit must pass it.
+bool may_have_left_a_queue(const Journey& it) {
+  const SharedEntry& fetch = it.fetches.back();
+  const std::string& process = it.commit->process;
+  const bool had_backlog =
+      has_action(it.run->faults, Action::burst) || has_trait(it.run->faults, Trait::is_held);
+  if (had_backlog && !it.is_neighbor_lost) return true;
+  const auto is_exit = [&](const Entry& entry) {
+    return entry.process == process && entry.mark == Mark::ended;
+  };
+  const bool has_exited_at_failure =
+      it.failed_neighbor && !had_backlog && it.find(fetch, {}, is_exit);
+  if (has_ended_after(it, it.commit) && !has_exited_at_failure) return true;
+  const auto is_shutdown = [&](const Entry& entry) {
+    return entry.process == process && entry.is_sigterm;
+  };
+  return it.find(fetch, {}, process, ApiKey::sync_group) || it.find({}, it.commit, is_shutdown);
+}
+
 }  // namespace
 
 Cause rules::set_aside(const Journey& it) {
@@ -243,25 +263,12 @@ Cause rules::dropped_rest_of_poll(const Journey& it) {
     return std::nullopt;
   const SharedEntry& fetch = it.fetches.back();
   const std::string& process = it.commit->process;
-  const auto find_own = [&](const SharedEntry& before, const auto& matches) {
-    return it.find(fetch, before,
-                   [&](const Entry& entry) { return entry.process == process && matches(entry); });
-  };
-  const SharedEntry failed_commit = find_own(it.commit, [](const Entry& entry) {
-    return entry.is(ApiKey::offset_commit) && entry.response && !entry.succeeded();
+  const SharedEntry failed_commit = it.find(fetch, it.commit, [&](const Entry& entry) {
+    return entry.process == process && entry.is(ApiKey::offset_commit) && entry.response &&
+           !entry.succeeded();
   });
   const SharedEntry failure = it.failed_neighbor ? it.failed_neighbor->entry : failed_commit;
-  if (!failure || it.fetch_before(failure) != fetch) return std::nullopt;
-  // A backlog may have overflowed a queue. A crash, a shutdown or a rebalance may have emptied one.
-  const bool had_backlog =
-      has_action(it.run->faults, Action::burst) || has_trait(it.run->faults, Trait::is_held);
-  const bool has_exited =
-      it.failed_neighbor && !had_backlog &&
-      find_own({}, [](const Entry& entry) { return entry.mark == Mark::ended; });
-  if ((had_backlog && !it.is_neighbor_lost) || (has_ended_after(it, it.commit) && !has_exited) ||
-      it.find(fetch, {}, process, ApiKey::sync_group) ||
-      it.find({}, it.commit,
-              [&](const Entry& entry) { return entry.is_sigterm && entry.process == process; }))
+  if (!failure || it.fetch_before(failure) != fetch || may_have_left_a_queue(it))
     return std::nullopt;
   return Explanation{
       fmt::format(

@@ -49,8 +49,7 @@ Faults write_failures(const Options& options, const Profile& profile) {
       failures.push_back(it);
   for (const std::string& topic : profile.written_topics)
     if (options.is_output(topic) || profile.consumes(topic))
-      failures.push_back({Action::error,
-                          Point{.topic = profile.written_topics.size() == 1 ? "" : topic},
+      failures.push_back({Action::error, write_to(topic, profile),
                           protocol::ErrorCode::topic_authorization_failed});
   return failures;
 }

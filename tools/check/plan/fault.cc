@@ -239,6 +239,10 @@ bool waits_for_hold(const Faults& faults) {
   return false;
 }
 
+Point write_to(const std::string& topic, const Profile& profile) {
+  return {.topic = profile.written_topics.size() == 1 ? "" : topic};
+}
+
 std::size_t records_per_write(Point point, const Profile& profile) {
   point.occurrence = 1;
   const auto found = profile.carriers.find(name_of(point));

@@ -75,6 +75,8 @@ bool leads_to(const Fault& first, const Fault& next, const Profile& profile);
 bool lasts_through(const Fault& first, const Fault& next);
 // Whether a fault of the trial lasts until the program gives up, or until --hold.
 bool waits_for_hold(const Faults& faults);
+// The point before a Produce to that topic. It names the topic only if the program writes several.
+Point write_to(const std::string& topic, const Profile& profile);
 // The most records that one write at that point had without faults; 0 if none are recognised there.
 std::size_t records_per_write(Point point, const Profile& profile);
 

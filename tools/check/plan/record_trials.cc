@@ -26,9 +26,8 @@ Faults poisons_for(const Options& options, const Profile& profile) {
           {Action::poison, point_at(it, Phase::before), protocol::ErrorCode::none, error});
   for (const std::string& topic : profile.written_topics)
     if (options.is_output(topic) || profile.consumes(topic))
-      poisons.push_back({Action::poison,
-                         Point{.topic = profile.written_topics.size() == 1 ? "" : topic},
-                         protocol::ErrorCode::unknown_server_error});
+      poisons.push_back(
+          {Action::poison, write_to(topic, profile), protocol::ErrorCode::unknown_server_error});
   std::erase_if(poisons, [&](const Fault& it) {
     return records_per_write(it.point.value_or(Point()), profile) == 0;
   });

@@ -179,8 +179,7 @@ std::set<std::string> repeated_writes_in(const History& history, const Profile& 
   for (const RecurringExchange& it : profile.exchanges)
     writes.push_back(point_at(it, Phase::before));
   for (const std::string& topic : profile.written_topics)
-    if (const Point point{.topic = profile.written_topics.size() == 1 ? "" : topic};
-        records_per_write(point, profile) == 1)
+    if (const Point point = write_to(topic, profile); records_per_write(point, profile) == 1)
       writes.push_back(point);
   std::set<std::string> names;
   for (const Point& point : writes)
