@@ -226,8 +226,9 @@ def long_buffer_kept_between_transactions():
 
 
 def long_restore_of_one_partition_at_a_time():
-    options = ["--wrong=11023", "--depths=quick", "--options=--only open-state*"]
-    assert "restores-to-stable-offset" in run([relay()[0], "-B", str(HERE / "generated/measure.py"), FENCEPOST, *options], 0)
+    """The foreign transaction has to stay open although partition 0 has new output."""
+    report = report_of("--only 'open-state*'", app("designs", "late-restore"), 1)
+    assert causes(report) == ["restore-ended-early"], report
 
 
 def long_poisoned_batch_of_upserts():
@@ -374,7 +375,9 @@ def long_correct_services():
 def long_order_behind_poisoned_record():
     only = "--only burst+poison=UNKNOWN_SERVER_ERROR:before:Produce+restart"
     assert causes(service("", only, 0)) == causes(service("gapless", f"--ordered {only}", 0)) == ["passed"]
-    assert causes(service("late-reports", f"--ordered {only}", 1))[-1] == "reordered"
+    # The report also has the shorter trials with which the check narrows the failure down, and some of those pass.
+    *shorter, selected = causes(service("late-reports", f"--ordered {only}", 1))
+    assert selected == "reordered" and set(shorter) <= {"reordered", "passed"}, (shorter, selected)
 
 
 def long_dropped_buffer():

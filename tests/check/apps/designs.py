@@ -12,6 +12,7 @@ timer           correct: the client's timer commits the offsets of the rows that
 buffer          wrong: that timer also commits records that wait for a pause in the input
 two-inputs      wrong: it has a buffer for `in` and one for `more`, and commits both when it has stored one
 gives-up        wrong: it skips a record after three failed calls to the dependency `api`; with `exit`, it is correct
+late-restore    wrong: it copies partition 0 at once, and sums partition 1 after a late restore up to the last stable offset
 rows            prints the rows of the others, for --observe
 """
 
@@ -33,7 +34,7 @@ if sys.argv[1] == "rows":
         print(*row)
     sys.exit()
 
-from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaException, Producer, TopicPartition
 
 CLUSTER = {"bootstrap.servers": os.environ["BOOTSTRAP_SERVERS"]}
 SETTINGS = {"group.id": "designs", "auto.offset.reset": "earliest", "enable.auto.commit": False}
@@ -200,6 +201,38 @@ def stamped():
             CONSUMER.commit(offsets=ends(records), asynchronous=False)
 
 
+def restore_to_stable_offset(index):
+    with contextlib.closing(Consumer(CLUSTER | SETTINGS | {"group.id": "restore"})) as reader:
+        partition, totals = TopicPartition("out", index, OFFSET_BEGINNING), {}
+        end = reader.get_watermark_offsets(partition, 60)[1]
+        reader.assign([partition])
+        while end > 0 and reader.position([partition])[0].offset < end:
+            totals |= {it.key(): int(it.value()) for it in reader.consume(100, 0.1) if not it.error()}
+        return totals
+
+
+def late_restore():
+    producer, totals = new_producer(), None
+    restore_to_stable_offset(0)
+    restore_at = time.monotonic() + 4
+    CONSUMER.assign([TopicPartition("in", 0)])
+    while True:
+        if totals is None and time.monotonic() > restore_at:
+            totals = restore_to_stable_offset(1)
+            CONSUMER.incremental_assign([TopicPartition("in", 1)])
+        if not (records := [it for it in CONSUMER.consume(100, 0.1) if not it.error()]):
+            continue
+        producer.begin_transaction()
+        for it in records:
+            value = int(it.value())
+            if it.partition() == 1:
+                value = totals[it.key()] = totals.get(it.key(), 0) + value
+            producer.produce("out", str(value), it.key(), partition=it.partition())
+            producer.flush()  # so that no write passes the one that the check holds
+        producer.send_offsets_to_transaction(ends(records), CONSUMER.consumer_group_metadata())
+        producer.commit_transaction(60)
+
+
 {
     "dying": dying,
     "timer": timer,
@@ -212,4 +245,5 @@ def stamped():
     "checkpoint": checkpoint,
     "no-rewind": no_rewind,
     "stamped": stamped,
+    "late-restore": late_restore,
 }[sys.argv[1]]()
