@@ -258,6 +258,27 @@ TEST_CASE_METHOD(FailureScene, "Output for a batch that is already rewound does 
   });
 }
 
+// The second example of "Several consumers" in client/TRANSACTIONS.md.
+TEST_CASE_METHOD(FailureScene, "A rewind tells whose batch an abort has dropped",
+                 "[failed batch]") {
+  const bool rewinds = GENERATE(false, true);
+  play([&] {
+    write(numbers_below(6));
+    LoopInstance bulk(loop_options());
+    Consumer urgent(loop_options({"group.id=other"}));
+    for (Consumer* it : {&urgent, &bulk.consumer})
+      must(bulk.producer.init(*it)), must(it->assign({one_0}));
+    Batch kept;
+    must(urgent.poll(kept, 10s));
+    bulk.poll();
+    if (rewinds) must(bulk.consumer.rewind());
+    must(bulk.abort());
+    bulk.open();
+    const Status status = bulk.producer.commit();
+    CHECK((rewinds ? status.ok() : status.next == NextStep::abort));
+  });
+}
+
 TEST_CASE_METHOD(FailureScene, "Two consumers do not abort each other for ever", "[failed batch]") {
   play([&] {
     write(numbers_below(6));

@@ -245,6 +245,23 @@ TEST_CASE("Streams that are never polled neither exceed the budget nor starve ot
   CHECK(world.fetcher.buffered_bytes() == 0);
 }
 
+// Streams leave the session while their buffers are full, or while another has the overdraft. An
+// empty poll would cost a stream its next overdraft, which goes only to one that is polling.
+TEST_CASE("A stream with a backlog has no empty poll when it returns to the fetch session",
+          "[fetcher]") {
+  const std::size_t budget = GENERATE(as<std::size_t>(), 1'000, 5'000);
+  FetcherWorld world(with_log(3), {.response_bytes_max = 1, .buffered_bytes_max = budget});
+  for (int i = 0; i < 3 * 10; ++i) world.write(i % 3, {std::string(2000, 'x')});
+  for (int index = 0; index < 3; ++index) world.open(index);
+  for (const auto& stream : world.streams) world.read(*stream, 1);
+  for (int round = 0; round < 5; ++round)
+    for (const auto& stream : world.streams) {
+      REQUIRE(world.poll(*stream, seconds(10)).ok());
+      REQUIRE(stream->next() != nullptr);
+      REQUIRE(stream->next() == nullptr);
+    }
+}
+
 TEST_CASE("A second batch beyond the budget is decompressed only after the first", "[fetcher]") {
   FetcherWorld world(with_log(2), {.buffered_bytes_max = 50'000});
   for (int index = 0; index < 2; ++index)

@@ -86,13 +86,14 @@ foreach name, run : {
   'a transaction that expires while its topic is recreated': ['seed=44000598', 'faults=0,1,2,4'],
   'transactions to a topic that is recreated with fewer partitions': ['seed=44020333', 'faults=0,4'],
   'commits that each add one of 200 topics': ['seed=44015388', 'faults=0,2'],
+  'a loop with small batches and a short delivery timeout': ['seed=596820807'],
+  'a loop with small batches and a short transaction timeout': ['seed=44019143'],
 }
   test('client simulation of ' + name, client_simulation, args: run + ['runs=1'], timeout: 120,
     suite: 'libraries')
 endforeach
 foreach name, seed : {
   'waits to decompress': '300544360',
-  'returns to the fetch session': '839983720',
   'follows an overdraft': '700384',
 }
   test('client simulation of a backlog whose partition ' + name, client_simulation,

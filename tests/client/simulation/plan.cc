@@ -245,6 +245,26 @@ void add_long_outages(Plan& plan) {
   }
 }
 
+// A transaction loop sends a whole poll at once, and repeats it after a timeout. A broker handles
+// one Produce of a connection at a time, so no client can commit a poll whose batches take longer
+// than a timeout. The poll may use half of the shortest one.
+void fit_polls_into_timeouts(Plan& plan) {
+  constexpr std::size_t mean_record_bytes = 400;
+  const Duration produce_time = 4 * plan.script.cluster.latency;  // with the replication
+  for (Program& it : plan.programs) {
+    if (!it.uses_send_offsets) continue;
+    const Duration timeout =
+        std::min({it.time("delivery.timeout.ms"), it.time("transaction.timeout.ms"),
+                  it.time("max.poll.interval.ms")});
+    const std::size_t batch_bytes =
+        std::min(it.number("batch.size"), it.number("max.request.size"));
+    const std::size_t records = static_cast<std::size_t>(timeout / 2 / produce_time) *
+                                std::max<std::size_t>(batch_bytes / mean_record_bytes, 1);
+    it.settings["max.poll.records"] =
+        std::to_string(std::min(records, it.number("max.poll.records")));
+  }
+}
+
 }  // namespace
 
 void drop_replication(minibroker::ClusterSettings& cluster) {
@@ -285,6 +305,7 @@ Plan draw_plan(std::uint64_t seed, const std::string& prefix) {
   aim_faults(plan, dice);
   add_deployment(plan);
   vary_transaction_loops(plan);
+  fit_polls_into_timeouts(plan);
   for (const Program& it : plan.programs)
     if (seed % 50 == 43 && it.role != Role::producer && it.role != Role::transactor)
       plan.script.append(draw_read_refusal(seed, it.name));
