@@ -43,6 +43,10 @@ executable('threads', 'threads.cc', build_by_default: false, dependencies: [fenc
 
 test('simulation sample', fencepost, timeout: 400, priority: 1,
   args: ['torture', '--simulated', '--runs', '8'], suite: 'quick')
+# These seeds have a chain, deployments and repairs, and the first repairs use the consumer protocol.
+test('simulation twice', find_program('sh'), timeout: 400, args: ['-c',
+  'one=$("$0" "$@") && two=$("$0" "$@" --jobs 2) && [ "$one" = "$two" ]',
+  fencepost, 'torture', '--simulated', '--runs', '8'])
 if exhaustive
   test('simulation', fencepost, timeout: 400, priority: 1,
     args: ['torture', '--simulated', '--runs', '200'])

@@ -277,6 +277,8 @@ class RepairRun {
       return fold_serial(state, record.value.value_or(""));
     };
     fencing::ProcessorSettings settings = resolve_settings(options, fold).value();
+    // Without a seed, a member of the consumer protocol gets its id from the operating system.
+    settings.processor.membership.seed = ++start_count_;
     settings.processor.task.on_event = [this, &start](const fencing::ProcessorEvent& event) {
       if (event.partition != plan_.partition) return;
       start.has_warned |= event.cause == Cause::offset_behind ||
@@ -346,6 +348,7 @@ class RepairRun {
   RepairLedger ledger_;
   std::map<int, int> topics_of_groups_;  // the snapshot topic of each group's last start
   std::string input_ = input_topic;
+  std::uint64_t start_count_ = 0;
   std::int64_t base_ = 0;  // the serial number at its offset 0
   std::string snapshots_ = snapshot_topic;
   std::pair<RepairLedger::Snapshots, Records> backup_{ledger_.snapshots, Records()};
