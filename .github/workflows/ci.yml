@@ -1,5 +1,6 @@
-# Runs the stages of .ci/run for each change, all slices and all sanitized tests at night, and
-# the packages and the site for a tag. It is checked with actionlint, but has not run on GitHub.
+# Runs the stages of .ci/run for each change, all slices with fresh seeds and all sanitized tests at
+# night, and the packages and the site for a tag. It is checked with actionlint, but has not run on
+# GitHub.
 name: CI
 
 on:
@@ -45,6 +46,12 @@ jobs:
         with: {fetch-depth: 0}
       - uses: ./.github/actions/prepare
       - run: .ci/run ${{ matrix.stage }}
+        env:
+          # The slices follow the files that changed since this commit. A tag, a first push and a
+          # forced push have none, so they count from the newest release.
+          FENCEPOST_BASE: >-
+            ${{ github.event.pull_request.base.sha ||
+                (!github.event.created && !github.event.forced && github.event.before) || '' }}
 
   night:
     if: github.event_name == 'schedule'

@@ -68,14 +68,14 @@ class Selection(unittest.TestCase):
     """)
 
     def orders(self, count: int, *changed: str) -> set[str]:
-        """The first `count` slices, for each of many commits."""
-        plans = [plan(self.slices, list(changed), f"{it:x}", {"root"}) for it in range(100)]
+        """The first `count` slices, for each of many seeds."""
+        plans = [plan(self.slices, list(changed), it, {"root"}) for it in range(100)]
         return {" ".join(map(str, it[:count])) for it in plans}
 
-    def test_the_commit_cannot_displace_or_reorder_what_covers_the_change(self) -> None:
+    def test_the_seed_cannot_displace_or_reorder_what_covers_the_change(self) -> None:
         self.assertEqual(self.orders(3, "client/group/a.cc"), {"relay broad groups"})
 
-    def test_the_commit_gives_each_other_slice_its_turn(self) -> None:
+    def test_the_seed_gives_each_other_slice_its_turn(self) -> None:
         self.assertEqual(self.orders(2, "fencing/a.cc"), {f"broad {it}" for it in self.slices[1:]})
 
     def test_the_only_slice_of_a_file_comes_before_those_that_share_theirs(self) -> None:
@@ -94,7 +94,7 @@ class Selection(unittest.TestCase):
         self.assertEqual(self.orders(1, "tools/check/RECIPES.md"), {"check-b"})
 
     def test_a_slice_that_cannot_run_is_never_chosen(self) -> None:
-        self.assertCountEqual(plan(self.slices, ["tools/packaging/a"], "", set()), self.slices[:-1])
+        self.assertCountEqual(plan(self.slices, ["tools/packaging/a"], 1, set()), self.slices[:-1])
 
     def test_the_first_slice_that_fits_is_next(self) -> None:
         for seconds, name in {300: "broad", 299: "relay", 120: "image"}.items():
@@ -108,11 +108,12 @@ class Command(unittest.TestCase):
     def setUp(self) -> None:
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()), "checkout")
         shutil.copytree(ROOT / "tests/slices", self.root / "tests/slices")
-        shutil.copy(ROOT / "tests/rotation", self.root / "tests")
+        for script in ("rotation", "draw_seed"):
+            shutil.copy(ROOT / "tests" / script, self.root / "tests")
         table = "2 | A=1 old x* | old\n3 | new | new\n"
         (self.root / "tests/slices/table.txt").write_text(table)
         write_script(self.root / "tests/long/old", 'echo "got $A ${1##*/} $2"')
-        write_script(self.root / "tests/long/new", 'exit "${CODE:-0}"')
+        write_script(self.root / "tests/long/new", 'tests/draw_seed; exit "${CODE:-0}"')
         self.releases = [self.commit("fencepost"), self.commit("old")]
         self.commit("new")
         for release in self.releases:
@@ -128,8 +129,12 @@ class Command(unittest.TestCase):
         self.root = self.root.with_name("clone")
 
     def rotation(self, option: str, code: int = 0, **variables: str) -> str:
-        command = [sys.executable, "-B", "tests/rotation", "fencepost", option]
-        return run(*command, cwd=self.root, code=code, env={"FENCEPOST_BASE": ""} | variables)
+        command = [sys.executable, "-B", "tests/rotation", "fencepost", *option.split()]
+        variables = {"FENCEPOST_BASE": "", "SEED": ""} | variables
+        return run(*command, cwd=self.root, code=code, env=variables)
+
+    def drawn_seed(self, option: str) -> str:
+        return re.findall(r"^SEED=(\d+)$", self.rotation(option), re.MULTILINE)[0]
 
     def selected(self, **variables: str) -> list[str]:
         return re.findall(r"(old|new).* covers", self.rotation("--list", 0, **variables))
@@ -161,6 +166,20 @@ class Command(unittest.TestCase):
         self.assertIn("left out: 0 of 1 slices\n1 passed", self.rotation("--shard=2/2", CODE="1"))
         self.assertIn("0 passed, 1 failed", self.rotation("--shard=1/2", 1, CODE="1"))
         self.assertIn("no shard", self.rotation("--shard=0/2", 2))
+
+    def test_only_a_change_of_the_sources_changes_the_seed_of_the_gate(self) -> None:
+        seed = self.drawn_seed("--seconds=600")
+        self.commit("README.md")
+        self.assertEqual(self.drawn_seed("--seconds=600"), seed)
+        self.assertEqual(self.drawn_seed("1"), seed)
+        write_script(self.root / "old", "edited")
+        self.assertNotEqual(self.drawn_seed("--seconds=600"), seed)
+
+    def test_a_shard_has_a_fresh_seed_and_prints_how_to_repeat_a_failure(self) -> None:
+        output = self.rotation("--shard=1/2", 1, CODE="1")
+        [options] = re.findall(r"repeat: tests/rotation fencepost (.*)", output)
+        self.assertIn(f"SEED={self.drawn_seed(options)}\n", output)
+        self.assertNotEqual(self.drawn_seed("--shard=1/2"), self.drawn_seed(options))
 
     def test_the_time_that_a_slice_did_not_use_goes_to_the_next(self) -> None:
         self.assertIn("2 passed", self.rotation("--seconds=240"))

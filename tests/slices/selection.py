@@ -74,12 +74,12 @@ def by_relevance(slices: list[Slice], changed: list[str]) -> list[Slice]:
     return ordered
 
 
-def plan(slices: list[Slice], changed: list[str], commit: str, offered: set[str]) -> list[Slice]:
-    """Orders the slices whose needs are offered. The commit orders only those without a change."""
+def plan(slices: list[Slice], changed: list[str], seed: int, offered: set[str]) -> list[Slice]:
+    """Orders the slices whose needs are offered. The seed orders only those without a change."""
     possible = [it for it in slices if it.needs <= offered]
     selected = by_relevance(possible, changed)
     others = [it for it in possible if it not in selected]
-    others.sort(key=lambda it: hashlib.sha256(f"{commit} {it}".encode()).digest())
+    others.sort(key=lambda it: hashlib.sha256(f"{seed} {it}".encode()).digest())
     return selected + others
 
 

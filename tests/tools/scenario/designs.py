@@ -3,7 +3,8 @@
 values or positions, and among bystanders. `run` and `explore` must never blame a correct one, and
 never call a wrong one green.
 
-usage: designs.py FENCEPOST [SECONDS]      without SECONDS, each mistake is drawn once
+usage: [DESIGNS=N] designs.py FENCEPOST [SECONDS]
+Without SECONDS, each mistake is drawn once. DESIGNS replaces the time limit by a number.
 """
 
 import collections
@@ -294,11 +295,12 @@ def main():
     fencepost, seconds = sys.argv[1], float(sys.argv[2]) if sys.argv[2:] else None
     kinds = [(family, it) for family, all_of in MISTAKES.items() for it in [*all_of, "", "", ""]]
     first, deadline = int(os.environ.get("FENCEPOST_SEED", "1")), time.monotonic() + (seconds or 0)
+    count = int(os.environ.get("DESIGNS", 0 if seconds else len(kinds)))
     counts = collections.Counter()
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder, "design.yaml")
         for seed in itertools.count(first):
-            if time.monotonic() > deadline if seconds else seed == first + len(kinds):
+            if seed == first + count if count else time.monotonic() > deadline:
                 break
             draw = random.Random(seed)
             family, mistake = kinds[seed % len(kinds)]
@@ -311,7 +313,7 @@ def main():
                 counts["failed"] += 1
                 print(f"FAIL FENCEPOST_SEED={seed}\n{file.read_text()}{error}\n", flush=True)
     failed = counts.pop("failed", 0)
-    print(", ".join(f"{count} {name}" for name, count in sorted(counts.items())))
+    print(", ".join(f"{number} {name}" for name, number in sorted(counts.items())))
     print(f"{counts.total()} passed, {failed} failed, 0 skipped")
     sys.exit(1 if failed else 0)
 

@@ -3,7 +3,8 @@
 and never pass the second. Each kind is searched with the default budget. With that budget limited to
 one fault, and with one named fault, it is also searched with --unreduced, which has to agree.
 
-usage: [FAMILY=service] generated_workers.py FENCEPOST [SECONDS]      without SECONDS, each kind is drawn once
+usage: [FAMILY=service] [DESIGNS=N] generated_workers.py FENCEPOST [SECONDS]
+Without SECONDS, each kind is drawn once. DESIGNS replaces the time limit by a number.
 """
 
 import collections
@@ -227,9 +228,10 @@ def main():
     kinds = [kind for kind in KINDS if os.environ.get("FAMILY", kind[0].__name__) == kind[0].__name__]
     plan = list(itertools.product(kinds, MODES if seconds else [None]))
     random.Random(0).shuffle(plan)
+    count = int(os.environ.get("DESIGNS", 0 if seconds else len(plan)))
     counts = collections.Counter()
     for seed in itertools.count(first):
-        if time.monotonic() > deadline if seconds else seed == first + len(plan):
+        if seed == first + count if count else time.monotonic() > deadline:
             break
         draw = random.Random(seed)
         kind, mode = plan[seed % len(plan)]
