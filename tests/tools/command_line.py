@@ -203,6 +203,19 @@ def oversized_input_is_refused(fencepost):
     cluster.end()
 
 
+def a_simulation_shows_its_tables_only_outside_a_terminal(fencepost):
+    command = [fencepost, "torture", "--simulated", "--runs", "2"]
+    shown, tables = on_terminal(80, *command), piped(*command).stdout
+    assert len(shown.splitlines()) < 12 and not wide_lines(shown, 80), shown
+    assert shown.splitlines()[-1] == tables.splitlines()[-1] and "every claim holds in 2 runs" in shown
+    everything = on_terminal(80, *command, "--all-rows")
+    totals = re.match(r"reached (\d+) of (\d+) paths and (\d+) of (\d+) situations", shown).groups()
+    rows = [len(re.search(f"{title} reached.*\n((?:  .*\n)+)", text)[1].splitlines())
+            for title in ("Paths", "Situations") for text in (tables, everything)]
+    assert rows == list(map(int, totals)), (rows, shown)
+    assert shown.count("never reached: ") == rows[3] - rows[2] > 0, shown
+
+
 def demo_fits_one_screen(fencepost):
     shown = on_terminal(80, ROOT / "tools/demo", fencepost)
     assert len(shown.splitlines()) < 24 and not wide_lines(shown, 80), shown
@@ -224,6 +237,7 @@ if __name__ == "__main__":
             ("NO_COLOR and a dumb terminal turn colours off", colours_can_be_turned_off),
             ("--version names the release and the commit", version_names_the_release_and_the_commit),
             ("oversized input is refused with its limit", oversized_input_is_refused),
+            ("a simulation shows its tables only outside a terminal", a_simulation_shows_its_tables_only_outside_a_terminal),
             ("the demo shows the corruption and its prevention on one screen", demo_fits_one_screen),
         ],
         os.path.abspath(sys.argv[1]),

@@ -51,6 +51,29 @@ std::optional<simulation::Chain> chain_of_seed(std::uint64_t seed) {
   return nexmark_chain(queries.at(turn % queries.size()), seed);
 }
 
+// Leaves out the rows that no run reached. In a terminal, numbers replace the two long tables.
+std::string abridged_text(simulation::SimulationReport report) {
+  const std::size_t paths = report.paths.size();
+  const std::size_t situations = report.situations.size();
+  const std::vector<std::string> never_reached = report.never_reached();
+  std::size_t hidden = 0;
+  for (auto* rows :
+       {&report.paths, &report.situations, &report.permitted, &report.excused, &report.warnings})
+    hidden += std::erase_if(*rows, [](const auto& it) { return it.second.runs == 0; });
+  if (!report.ok()) return to_string(report);
+  std::string text;
+  if (isatty(STDOUT_FILENO) != 0) {
+    text = fmt::format("reached {} of {} paths and {} of {} situations; --all-rows lists them\n",
+                       report.paths.size(), paths, report.situations.size(), situations);
+    for (const std::string& it : never_reached) text += "never reached: " + it + "\n";
+    report.paths.clear();
+    report.situations.clear();
+  } else if (hidden > 0) {
+    text = fmt::format("Rows that no run reached: {}. --all-rows lists them.\n\n", hidden);
+  }
+  return text + to_string(report);
+}
+
 }  // namespace
 
 void SimulatedTorture::add_to(CLI::App& torture) {
@@ -86,7 +109,8 @@ void SimulatedTorture::add_to(CLI::App& torture) {
       ->excludes(threads);
   torture
       .add_flag("--all-rows", shows_all_rows,
-                "Also list the paths and situations that no run reached")
+                "List every path and situation. By default, a terminal gets only their numbers, "
+                "and other output those that a run reached")
       ->needs(simulated);
 }
 
@@ -112,16 +136,9 @@ int SimulatedTorture::run(std::uint64_t seed, const std::string& fence) const {
     if (shows_progress) complain("\rrun {} of {}", current - seed + 1, runs);
   };
   for (const int signal : {SIGABRT, SIGSEGV}) std::signal(signal, print_crash_note);
-  simulation::SimulationReport report = simulation::simulate(options);
+  const simulation::SimulationReport report = simulation::simulate(options);
   if (shows_progress) complain("\n");
-  std::size_t hidden = 0;
-  for (auto* rows :
-       {&report.paths, &report.situations, &report.permitted, &report.excused, &report.warnings})
-    if (!shows_all_rows)
-      hidden += std::erase_if(*rows, [](const auto& it) { return it.second.runs == 0; });
-  if (hidden > 0 && report.ok())
-    fmt::print("Rows that no run reached: {}. --all-rows lists them.\n\n", hidden);
-  fmt::print("{}", to_string(report));
+  fmt::print("{}", shows_all_rows ? to_string(report) : abridged_text(report));
   if (report.ok()) return exit_held;
   if (report.failure->symptom == simulation::Symptom::unproven) return exit_not_held;
   std::vector<std::string> numbers;
