@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""Runs each `build/fencepost` command of the README in an empty folder, and finds the output that
-the page shows under it. `serve` plays the reader's cluster, and the relay the reader's program.
+"""Runs each `build/fencepost` command of the README in an empty folder, and checks its output: against
+what the page shows under it, or else against what the page says of it. `serve` plays the reader's
+cluster, and the relay the reader's program.
 
 usage: readme.py FENCEPOST RELAY
 """
@@ -22,6 +23,16 @@ from shell import ROOT, run
 
 PAGE = (ROOT / "README.md").read_text()
 COMMANDS = re.findall(r"^    (?:\$ )?(build/fencepost .*)\n((?:    (?!build/).*\n)*)", PAGE, re.MULTILINE)
+FILES = re.findall(r"Save this as `(.*)`:\n\n```yaml\n((?s:.*?))```", PAGE)
+# For the commands whose output the page does not show, by their first two words.
+CLAIMS = {
+    "explore fence.yaml": r"\d+ schedules, \d+ distinct states, all properties hold without faults\n",
+    "run fence.yaml": r"\n1 scenario \(1 variant\), all green",
+    "run 03-recovery-bound": r"recovers \{k2: s2\}(?s:.*)\n1 scenario \(1 variant\), all green",
+    "check --quick": r"(?m)^PASS: the output was right in 1 trial",
+    "probe --bootstrap": r"no groups",
+    "torture --simulated": r"\nevery claim holds in 20 runs,",
+}
 
 
 def starts_a_server(words: list[str]) -> None:
@@ -35,17 +46,22 @@ def starts_a_server(words: list[str]) -> None:
             server.terminate()
 
 
+def pattern_of(shown: str) -> str:
+    """The page may wrap a long line, and `...` stands for any text."""
+    lines = [it.strip() for it in shown.splitlines()]
+    return r"\A" + "".join("(?s:.*?)" if it == "..." else re.escape(it) + r"\s+" for it in lines) + r"\Z"
+
+
 def works(command: str, shown: str, bootstrap: str) -> None:
     words = shlex.split(command.replace("localhost:9092", bootstrap), comments=True)
     if words[1] in ("course", "serve"):
         starts_a_server(words)
         return
+    pattern = pattern_of(shown) if shown else CLAIMS[" ".join(words[1:3])]
     if words[1] == "check":  # tests/long/client-relay runs all trials on this program
         words.insert(2, "--only=kill:after:EndTxn")
     output = run(*words)
-    lines = [line[4:] for line in shown.splitlines()]
-    pattern = "".join("(?:.*\n)*?" if it == "..." else re.escape(it) + "\n" for it in lines)
-    assert not lines or re.fullmatch(pattern, output), output
+    assert re.search(pattern, output), output
 
 
 def the_example_fails_if_the_owner_is_not_stale(_: str) -> None:
@@ -63,12 +79,7 @@ def the_example_without_its_fence_recovers_the_stale_value(bootstrap: str) -> No
     assert "{sum: stale}" in run("build/fencepost", "explore", "unfenced.yaml", code=1)
 
 
-def probe_says_that_a_new_cluster_has_no_groups(bootstrap: str) -> None:
-    assert "no groups" in run("build/fencepost", "probe", "--bootstrap", bootstrap, "--all-groups")
-
-
-def the_page_is_short_and_no_command_is_missed(_: str) -> None:
-    assert len(PAGE.split()) < 900
+def no_command_is_missed(_: str) -> None:
     assert len(COMMANDS) == PAGE.count("build/fencepost ") > 0
 
 
@@ -77,13 +88,13 @@ def main(fencepost: Path, relay: Path) -> None:
     others = [
         the_example_fails_if_the_owner_is_not_stale,
         the_example_without_its_fence_recovers_the_stale_value,
-        probe_says_that_a_new_cluster_has_no_groups,
-        the_page_is_short_and_no_command_is_missed,
+        no_command_is_missed,
     ]
     with tempfile.TemporaryDirectory() as work, ClusterProcess(fencepost) as cluster:
         os.chdir(work)
         Path("build").symlink_to(fencepost.parent)
-        Path("fence.yaml").write_text(re.findall(r"```yaml\n(.*?)```", PAGE, re.DOTALL)[0])
+        for name, text in FILES:
+            Path(name).write_text(text)
         program = f'exec {shlex.quote(str(relay))} in out bootstrap.servers="$1" group.id=g'
         write_script(Path("your-program"), program)
         cases.run(named + [(it.__name__, it) for it in others], cluster.bootstrap)

@@ -278,7 +278,9 @@ class Explore {
                                 escape_controls(it.step), it.schedules,
                                 counted(result.schedules, "schedule")));
     if (!result.unmet.empty())
-      print_wrapped("    Write `require` instead of `expect` to get a counterexample.\n");
+      print_wrapped(
+          "    Write `require` instead of `expect` to see such a schedule. If the result in it is "
+          "right too, expect a list of both.\n");
     for (const std::string& step : result.never_as_expected)
       print_wrapped(fmt::format("    FAILED: {} got its expected result in no schedule\n", step));
     if (result.had_to_break && !result.is_stopped)
