@@ -5,6 +5,6 @@
 
 namespace fencepost::client {
 
-inline constexpr std::string_view software_version = "0.5.0";
+inline constexpr std::string_view software_version = "0.6.0";
 
 }  // namespace fencepost::client
