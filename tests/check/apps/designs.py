@@ -34,7 +34,13 @@ if sys.argv[1] == "rows":
         print(*row)
     sys.exit()
 
-from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaException, Producer, TopicPartition
+from confluent_kafka import (
+    OFFSET_BEGINNING,
+    Consumer,
+    KafkaException,
+    Producer,
+    TopicPartition,
+)
 
 CLUSTER = {"bootstrap.servers": os.environ["BOOTSTRAP_SERVERS"]}
 SETTINGS = {"group.id": "designs", "auto.offset.reset": "earliest", "enable.auto.commit": False}
