@@ -365,8 +365,9 @@ def long_outbox_behind_lock():
 
 
 def long_correct_services():
-    # Without `gapless`, the relay can really reorder a backlog behind a poisoned record. See the next case.
-    for report in service("", "--quick --hold 12s --ordered --skip 'burst+poison*'", 0), api_service("", "--quick --hold 12s --burst 100", 0):
+    # Without `gapless`, the relay can really reorder records whenever a write is split into two batches.
+    quick = "--quick --hold 12s"
+    for report in service("", quick, 0), service("gapless", f"{quick} --ordered", 0), api_service("", f"{quick} --burst 100", 0):
         for trial in (it for it in report["trials"] if it["name"].startswith("busy+")):
             assert trial["status"] == "passed" or "lower --jobs" in trial["missed"]["advice"], trial
     service("", "--only fail-leader:before:Produce", 0)
@@ -425,7 +426,7 @@ def long_overwritten_loss():
 
 
 def long_overwritten_loss_without_commit():
-    assert causes(upsert_sink("drops-batch", "--only error=500:before:api", 1)) == ["error-ignored"]
+    assert causes(upsert_sink("drops-batch", "--only error=500:before:api", 1)) == ["dropped-rest-of-poll"]
 
 
 def long_overwritten_loss_in_untraceable_rows():
