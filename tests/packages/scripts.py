@@ -286,7 +286,8 @@ def only_the_long_tests_get_fresh_seeds(root: Path) -> None:
     commit_all(root)
     run(root / "tools/test", env={"FENCEPOST_SEED": ""})
     write_script(root / "tests/long/search", 'echo "from $(tests/draw_seed)"')
-    outputs = [run(root / "tools/test", "--long", env={"SEED": it}) for it in ["", "", "7"]]
+    # This test can itself run in a slice, whose seed it must not pass on.
+    outputs = [run(root / "tools/test", "--long", env={"SEED": it, "FENCEPOST_SLICE_SEED": ""}) for it in ["", "", "7"]]
     seeds = [re.findall(r" SEED=(\d+)\n +from \1\n", it)[0] for it in outputs]
     assert seeds[0] != seeds[1] and seeds[2] == "7", outputs
 
