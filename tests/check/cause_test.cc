@@ -152,6 +152,7 @@ class ScriptedRun {
 
   std::optional<std::int64_t> write(Entry& entry) {
     const Payload payload = has("other")   ? Payload{"j", "7"}
+                            : has("older") ? Payload{"k", "100000"}
                             : has("total") ? Payload{"k", "7"}
                                            : payload_;
     const std::vector<protocol::NewRecord> records{
@@ -225,6 +226,10 @@ const std::initializer_list<RuleExample> rule_examples = {
      "fetch, call older refused, commit refused, [|fetch, ]commit"},
     {"dropped-rest-of-poll", "lost row stateful",
      "fetch, call older refused, [|call older, ]commit"},
+    {"dropped-rest-of-poll", "lost row stateful",
+     "fetch, call older refused, [write older parked|call older], commit"},
+    {"dropped-rest-of-poll", "lost row stateful",
+     "fetch, call older unanswered, [|call older, ]commit"},
     {"dropped-rest-of-poll", "lost", "fetch, commit [refused |]5, commit"},
     {"unacknowledged-output", "lost", "fetch, [write refused|sigterm], commit"},
     {"offsets-before-effect", "lost row", "fetch, [commit, call unsent|call unsent, commit]"},

@@ -290,21 +290,32 @@ class Tracer {
            (it.is_visible || !has_trait(run_.faults, Trait::needs_second_instance));
   }
 
+  // Whether the program made the write again, without having fetched its records again.
+  [[nodiscard]] bool is_retried_from_memory(const Handoff& failure, const Journey& journey) const {
+    const TopicRecord* record = *failure.sources.begin();
+    const auto is_retry = [&](const Handoff& it) {
+      return it.entry->at > failure.entry->at && it.took_effect() && it.target == failure.target &&
+             it.sources.contains(record);
+    };
+    return std::ranges::any_of(handoffs_.all, is_retry) &&
+           !journey.find(failure.entry, {}, [&](const Entry& it) { return delivers(it, *record); });
+  }
+
   void add_failed_neighbor(Journey& journey) const {
     if (!journey.commit || !journey.handoffs.empty()) return;
+    const auto seemed_to_fail = [](const Handoff& it) {
+      return !it.took_effect() || (it.is_call() && it.fate == Fate::unconfirmed);
+    };
+    const Handoff* failure = nullptr;
     for (const Handoff& it : handoffs_.all)
-      if (!it.took_effect() && !it.sources.empty() && !it.is_transactional() &&
+      if (seemed_to_fail(it) && !it.sources.empty() && !it.is_transactional() &&
           may_write(it.entry->exchange) && it.entry->process == journey.commit->process &&
-          it.entry->at < journey.commit->at && journey.fetch_before(it.entry)) {
-        journey.failed_neighbor = it;
-        journey.is_neighbor_lost = std::ranges::none_of(
-            it.sources, [&](const TopicRecord* other) { return written_.contains(other); });
-      }
-    if (!journey.failed_neighbor || journey.is_neighbor_lost) return;
-    const TopicRecord& neighbor = **journey.failed_neighbor->sources.begin();
-    const auto brings_it = [&](const Entry& entry) { return delivers(entry, neighbor); };
-    if (!journey.find(journey.failed_neighbor->entry, {}, brings_it))
-      journey.failed_neighbor.reset();
+          it.entry->at < journey.commit->at && journey.fetch_before(it.entry))
+        failure = &it;
+    if (failure == nullptr) return;
+    journey.is_neighbor_lost = std::ranges::none_of(
+        failure->sources, [&](const TopicRecord* other) { return written_.contains(other); });
+    if (!is_retried_from_memory(*failure, journey)) journey.failed_neighbor = *failure;
   }
 
   [[nodiscard]] Journey journey_of(const Finding& finding, Symptom symptom,

@@ -273,8 +273,9 @@ Cause rules::dropped_rest_of_poll(const Journey& it) {
   return Explanation{
       fmt::format(
           "The program dropped the rest of the poll. After {}, it never sent or fetched this "
-          "record, and later committed past it. Seek back to the first unwritten record of "
-          "every partition, also where no offset is committed yet{}. Or exit without committing.",
+          "record, and later committed past it. Retry every unwritten record in place, or seek "
+          "back to the first one of every partition, also where no offset is committed yet{}. Or "
+          "exit without committing; with enable.auto.commit=true, closing the consumer commits.",
           it.failed_neighbor
               ? "a failed write of another record (" + it.failed_neighbor->target + ")"
               : "a failed commit",
