@@ -137,5 +137,17 @@ TEST_CASE("searches, reads and rare writes are no carriers of records", "[check]
          std::map<std::string, std::size_t>{{"api", 1}, {"api/POST-/rows", 1}}));
 }
 
+TEST_CASE("a second write counts for each record only if every record needs it", "[check]") {
+  WatchedSink sink;
+  sink.history = {WatchedSink::call(0, "POST-/audit")};
+  for (int record = 0; record < 20; ++record)
+    sink.history.insert(sink.history.end(), {WatchedSink::call(record), WatchedSink::call(record),
+                                             WatchedSink::call(record, "POST-/audit")});
+  for (const SharedEntry& it : sink.history) it->dependency = "api";
+  sink.watch.read(sink.history);
+  CHECK((sink.watch.writes_per_record() ==
+         std::map<std::string, int>{{"api", 3}, {"api/POST-/audit", 1}, {"api/POST-/rows", 2}}));
+}
+
 }  // namespace
 }  // namespace fencepost::check

@@ -172,10 +172,43 @@ TEST_CASE("an error handler gets every combination, and in a quick check every p
   options.is_quick = true;
   CHECK(planned() ==
         std::vector{call, call + "@2" + commit, "cold+" + call + commit, "cold+" + call + "@2"});
+  profile.writes_per_record["api/POST-/a"] = 2;
+  CHECK(planned() ==
+        std::vector{call, call + "@3" + commit, "cold+" + call + commit, "cold+" + call + "@3"});
+  profile.writes_per_record.clear();
   profile.repeated_writes.clear();
   profile.carriers["api/POST-/a"] = 15;
   CHECK(planned() == std::vector{call, "burst+" + call + "@2" + commit, "cold+" + call + commit,
                                  "cold+" + call});
+}
+
+TEST_CASE("each kind of write gets the trials of an error handler, unless skipped", "[check]") {
+  Options options = relay_options();
+  options.is_quick = true;
+  options.dependencies["api"] = {};
+  Profile profile = profile_sending({ApiKey::offset_commit});
+  profile.exchanges = {{"api", "POST-/a", 1, Protocol::http}};
+  profile.written_topics = {"out", "log"};
+  profile.carriers = {{"api/POST-/a", 1}, {"Produce/out", 1}};
+  const auto planned = [&](std::vector<std::string> skip) {
+    options.skip = std::move(skip);
+    std::vector<std::string> names;
+    for (const Faults& it : failed_write_trials(options, profile)) names.push_back(name_of(it));
+    return names;
+  };
+  const std::string call = "error=500:before:api/POST-/a";
+  const std::string denied = "error=TOPIC_AUTHORIZATION_FAILED:before:Produce/out";
+  const std::string failed = "error=UNKNOWN_SERVER_ERROR:before:Produce/out";
+  const std::string commit = "error=GROUP_AUTHORIZATION_FAILED:before:OffsetCommit";
+  CHECK(planned({}) == std::vector{call, call + "@2+" + commit, "cold+" + call + "+" + commit,
+                                   "cold+" + call, denied, "cold+" + denied + "+" + commit,
+                                   failed + "@2+" + commit, "cold+" + failed});
+  CHECK(planned({"error=*"}).empty());
+  CHECK(planned({commit}) == std::vector{call, "cold+" + call, denied, "cold+" + failed});
+  CHECK(planned({call, "error=UNKNOWN_SERVER_ERROR:before:Produce"}) ==
+        std::vector{denied, "cold+" + denied + "+" + commit});
+  options.is_quick = false;
+  CHECK(planned({call}).size() == 16);
 }
 
 TEST_CASE("a topic that a failure reveals gets faults behind that failure", "[check]") {

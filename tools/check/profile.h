@@ -50,7 +50,9 @@ struct Profile {
   // The writes that carry records, as "Produce/out" or "db/INSERT-orders", each with the most
   // records that one of them had.
   std::map<std::string, std::size_t> carriers;
-  std::set<std::string> repeated_writes;  // the carriers that it sent twice before its first commit
+  std::map<std::string, int> writes_per_record;  // by carrier, the fewest that one record was in
+  // The carriers that it sent for a second record before its first commit.
+  std::set<std::string> repeated_writes;
   WrittenFiles files;
   bool works_in_rounds = false;  // a source that turns to a dependency between two of its writes
   bool changes_observed_state = false;

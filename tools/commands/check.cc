@@ -118,7 +118,7 @@ void add_check_common(CLI::App& app, check::Arguments& it) {
   add_repeatable(app, "--output", it.outputs,
                  "Topic whose committed records are checked; none for a sink")
       ->delimiter(',');
-  app.add_flag("--quick", it.options.is_quick, "Run only the 35 or so most telling trials");
+  app.add_flag("--quick", it.options.is_quick, "Run only the 40 or so most telling trials");
   app.add_option("--records", it.options.records_file,
                  "File with the input as JSON lines (default: generated)");
   app.add_option("--compare", it.comparison,

@@ -73,6 +73,7 @@ MISTAKES |= PASSING | HANDLING
 # Tests and known misses name seeds below this one. Those have neither these mistakes, nor logs or searches.
 FIRST_FULL_SEED = 10000
 FIRST_HANDLING_SEED = 20000  # the same for those error handlers
+FIRST_VARIED_HANDLING_SEED = 30000  # the same for an exit at a denied write, and two calls for each chunk
 
 
 def draw(seed, is_wrong):
@@ -125,6 +126,8 @@ def draw(seed, is_wrong):
         search=is_full and pick(*[None] * 6, "keys", "ids"),  # what it sends in a POST that only reads, before each write
     )
     design.seeks_back = seed >= FIRST_HANDLING_SEED and not mistake and pick(False, True)  # at the first failure of a write
+    design.exits_at_denial = seed >= FIRST_VARIED_HANDLING_SEED and pick(False, True)
+    design.calls_twice = seed >= FIRST_VARIED_HANDLING_SEED and pick(False, True)
     vars(design).update(MISTAKES[mistake].needs if mistake else {})
     reconcile(design)
     return design
@@ -135,6 +138,8 @@ def reconcile(design):
     if design.kind == "totals":
         design.inputs = 1
     design.seeks_back = design.seeks_back and design.kind in ("relay", *CALLERS)
+    design.exits_at_denial = design.exits_at_denial and design.seeks_back and design.kind == "relay"
+    design.calls_twice = design.calls_twice and design.seeks_back and design.kind in CALLERS
     if design.seeks_back:
         design.threads, design.commit, design.has_locks, design.has_dead_letters = 0, "sync", False, False
         design.chunk_records = 1 if design.chunk_records % 2 else design.chunk_records

@@ -99,7 +99,7 @@ def refuse_writes(bench):
 def refuse_before_first_commit(bench):
     """The waves leave partition 2 without an offset."""
     bench.api.refused_method = "POST"
-    fault = bench.cluster.fault("error", "Produce", error="TOPIC_AUTHORIZATION_FAILED", topic="out", count=-1)
+    fault = bench.cluster.fault("error", "Produce", error="UNKNOWN_SERVER_ERROR", topic="out", count=-1)
     bench.feed(partition=2)
     bench.allow_commit()
     bench.api.refused_method = None
@@ -113,7 +113,7 @@ def refuse_write_and_commit(bench):
         bench.feed(size + 1)
         reach()
         bench.api.refused_method = "POST"
-        fault = bench.cluster.fault("error", "Produce", error="TOPIC_AUTHORIZATION_FAILED", topic="out", count=-1)
+        fault = bench.cluster.fault("error", "Produce", error="UNKNOWN_SERVER_ERROR", topic="out", count=-1)
         bench.cluster.fault("error", "OffsetCommit", error="GROUP_AUTHORIZATION_FAILED")
     bench.allow_commit()
     bench.api.refused_method = None

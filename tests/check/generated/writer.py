@@ -35,6 +35,10 @@ def touch(path):
     os.close(os.open(path, os.O_CREAT | os.O_WRONLY | os.O_TRUNC))
 
 
+def is_denial(error):
+    return isinstance(error, kafka.KafkaError) and error.code() == kafka.KafkaError.TOPIC_AUTHORIZATION_FAILED
+
+
 class Writer:
     def __init__(self, design):
         self.design, self.mistake = design, design.mistake
@@ -114,6 +118,8 @@ class Writer:
             results = [error] * len(rows)
         while len(results) < len(rows) and (self.mistake != "ignores-send-timeout" or time.monotonic() < deadline):
             producer.poll(0.05)
+        if self.design.exits_at_denial and any(map(is_denial, results)):
+            os._exit(1)
         if any(results):
             # After an authorization error, librdkafka refuses the topic until its next metadata refresh.
             self.producer = new_producer()
@@ -169,7 +175,8 @@ class Writer:
         pause_at("write", chunk)
         rows = [(it, row_of(design, it.topic(), it.key(), it.value(), schema)) for it in chunk]
         if design.seeks_back:
-            self.write(rows, False)
+            for _ in range(1 + design.calls_twice):
+                self.write(rows, False)
         else:
             with contextlib.suppress(*[OSError] * (self.mistake == "gives-up")):
                 self.with_retries(lambda is_retry: self.write(rows, is_retry), design.has_dead_letters and (lambda: self.set_aside(chunk)))

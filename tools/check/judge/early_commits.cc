@@ -1,5 +1,7 @@
 #include "tools/check/judge/early_commits.h"
 
+#include <limits>
+
 #include "tools/check/history/message_contents.h"
 #include "tools/check/wire/exchange_names.h"
 
@@ -41,14 +43,16 @@ void EarlyCommits::read_commit(const SharedEntry& entry) {
 // A point can name a request with or without its details.
 void EarlyCommits::note_carrier(const Entry& entry, const Sources& records) {
   if (records.empty()) return;
-  const auto note = [&](const Point& point) {
-    Carrier& carrier = carriers_[name_of(point)];
-    carrier.records.insert(records.begin(), records.end());
-    carrier.most_in_one = std::max(carrier.most_in_one, records.size());
-  };
+  std::set<std::string> points;
   for (const std::string& name : {std::string(), entry.exchange, entry.call.route})
-    note({.dependency = entry.dependency, .exchange = name});
-  for (const std::string& topic : entry.request.topics) note({.topic = topic});
+    points.insert(name_of(Point{.dependency = entry.dependency, .exchange = name}));
+  for (const std::string& topic : entry.request.topics)
+    points.insert(name_of(Point{.topic = topic}));
+  for (const std::string& point : points) {
+    Carrier& carrier = carriers_[point];
+    for (const TopicRecord* it : records) ++carrier.records[it];
+    carrier.most_in_one = std::max(carrier.most_in_one, records.size());
+  }
 }
 
 // A trial would wait in vain for a write that only a few records need.
@@ -56,6 +60,16 @@ std::map<std::string, std::size_t> EarlyCommits::carriers() const {
   std::map<std::string, std::size_t> found;
   for (const auto& [name, it] : carriers_)
     if (is_traced() && 8 * it.records.size() >= input_.size()) found[name] = it.most_in_one;
+  return found;
+}
+
+std::map<std::string, int> EarlyCommits::writes_per_record() const {
+  std::map<std::string, int> found;
+  for (const auto& [name, most_in_one] : carriers()) {
+    int fewest = std::numeric_limits<int>::max();
+    for (const auto& [record, count] : carriers_.at(name).records) fewest = std::min(fewest, count);
+    found[name] = fewest;
+  }
   return found;
 }
 

@@ -36,6 +36,8 @@ class EarlyCommits {
                                       bool needs_follower);
   // For Profile::carriers, from the history that has been read.
   [[nodiscard]] std::map<std::string, std::size_t> carriers() const;
+  // The same for Profile::writes_per_record.
+  [[nodiscard]] std::map<std::string, int> writes_per_record() const;
   // Whether most of the input was recognised in writes. A few matches can be chance.
   [[nodiscard]] bool is_traced() const { return 2 * writes_.size() > input_.size(); }
 
@@ -46,7 +48,7 @@ class EarlyCommits {
     SharedEntry last;
   };
   struct Carrier {
-    Sources records;
+    std::map<const TopicRecord*, int> records;  // with the number of writes that had each
     std::size_t most_in_one = 0;
   };
   struct Commits {

@@ -1,8 +1,11 @@
 #include "tools/check/plan/failed_write_trials.h"
 
 #include "tools/check/plan/record_trials.h"
+#include "tools/check/plan/selection.h"
 
 namespace fencepost::check {
+
+using protocol::ErrorCode;
 
 namespace {
 
@@ -12,8 +15,9 @@ struct HandlerCase {
   bool fails_commit;
 };
 
-// The first four have each pair of values. The fourth and fifth have each value, which is enough to
-// pair it with a further kind of write. A program may exit at a failed commit, and so hide a loss.
+// The first four have each pair of values. A program may exit at a failed commit, and so hide a
+// loss.
+constexpr std::size_t quick_case_count = 4;
 constexpr auto handler_cases = std::to_array<HandlerCase>({
     {false, false, false},
     {false, true, true},
@@ -35,7 +39,7 @@ Faults failures_at_dependency(const std::string& dependency, const Profile& prof
         is_commit_statement(it.name))
       continue;
     const Point point = point_at(it, Phase::before);
-    const Fault failure{Action::error, point, protocol::ErrorCode::none, error};
+    const Fault failure{Action::error, point, ErrorCode::none, error};
     if (records_per_write(point, profile) > 0) carriers.push_back(failure);
     if (may_write(it.name)) last_write = {failure};
   }
@@ -49,9 +53,19 @@ Faults write_failures(const Options& options, const Profile& profile) {
       failures.push_back(it);
   for (const std::string& topic : profile.written_topics)
     if (options.is_output(topic) || profile.consumes(topic))
-      failures.push_back({Action::error, write_to(topic, profile),
-                          protocol::ErrorCode::topic_authorization_failed});
+      for (const ErrorCode error :
+           {ErrorCode::topic_authorization_failed, ErrorCode::unknown_server_error})
+        failures.push_back({Action::error, write_to(topic, profile), error});
   return failures;
+}
+
+// The two errors for a topic share its cases. Many programs exit at a denied write, so the later
+// writes, where most handlers go wrong, get the other error.
+bool is_quick_case(const Fault& failure, std::size_t index) {
+  const ErrorCode left_out = handler_cases.at(index).is_later
+                                 ? ErrorCode::topic_authorization_failed
+                                 : ErrorCode::unknown_server_error;
+  return index < quick_case_count && failure.error != left_out;
 }
 
 Faults handler_trial(Fault failure, const HandlerCase& choice, const Profile& profile) {
@@ -63,14 +77,15 @@ Faults handler_trial(Fault failure, const HandlerCase& choice, const Profile& pr
   // A program that writes batches needs a backlog to have a second write in hand.
   if (choice.is_later && !choice.is_cold && records_per_write(point, profile) > 1)
     trial.push_back({Action::burst});
-  if (choice.is_later && (is_repeated || !choice.is_cold)) point.occurrence = 2;
+  if (choice.is_later && (is_repeated || !choice.is_cold))
+    point.occurrence = writes_per_record(point, profile) + 1;
   failure.point = point;
   trial.push_back(failure);
   const ApiKey commit =
       profile.sends(ApiKey::txn_offset_commit) ? ApiKey::txn_offset_commit : ApiKey::offset_commit;
   if (choice.fails_commit && profile.sends(commit))
-    trial.push_back({Action::error, Point{Phase::before, commit},
-                     protocol::ErrorCode::group_authorization_failed});
+    trial.push_back(
+        {Action::error, Point{Phase::before, commit}, ErrorCode::group_authorization_failed});
   return trial;
 }
 
@@ -78,12 +93,11 @@ Faults handler_trial(Fault failure, const HandlerCase& choice, const Profile& pr
 
 std::vector<Faults> failed_write_trials(const Options& options, const Profile& profile) {
   std::vector<Faults> trials;
-  const Faults failures = write_failures(options, profile);
-  for (const Fault& failure : failures)
+  for (const Fault& failure : write_failures(options, profile))
     for (std::size_t index = 0; index < handler_cases.size(); ++index) {
-      const bool is_quick = &failure == &failures.back() ? index < 4 : index == 3 || index == 4;
-      if (is_quick || !options.is_quick)
-        trials.push_back(handler_trial(failure, handler_cases.at(index), profile));
+      if (options.is_quick && !is_quick_case(failure, index)) continue;
+      Faults trial = handler_trial(failure, handler_cases.at(index), profile);
+      if (!has_skipped_fault(options, trial)) trials.push_back(std::move(trial));
     }
   return trials;
 }

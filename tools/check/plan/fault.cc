@@ -249,6 +249,11 @@ std::size_t records_per_write(Point point, const Profile& profile) {
   return found == profile.carriers.end() ? 0 : found->second;
 }
 
+int writes_per_record(const Point& point, const Profile& profile) {
+  const auto found = profile.writes_per_record.find(name_of(point));
+  return found == profile.writes_per_record.end() ? 1 : found->second;
+}
+
 bool is_dependency_name(std::string_view name) {
   return !name.empty() && name.front() >= 'a' && protocol::find_api(name) == nullptr &&
          name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-") == std::string_view::npos;

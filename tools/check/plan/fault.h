@@ -79,6 +79,8 @@ bool waits_for_hold(const Faults& faults);
 Point write_to(const std::string& topic, const Profile& profile);
 // The most records that one write at that point had without faults; 0 if none are recognised there.
 std::size_t records_per_write(Point point, const Profile& profile);
+// How many writes at that point one record needed without faults; 1 if none are recognised there.
+int writes_per_record(const Point& point, const Profile& profile);
 
 // Lower-case letters, digits, "_" and "-", from a letter on, and not the name of a request.
 bool is_dependency_name(std::string_view name);

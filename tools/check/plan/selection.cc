@@ -82,6 +82,17 @@ void keep_selected(const Options& options, std::vector<Faults>& trials) {
   });
 }
 
+bool has_skipped_fault(const Options& options, const Faults& trial) {
+  return std::ranges::any_of(trial, [&](const Fault& fault) {
+    Fault first = fault;
+    if (first.point) first.point->occurrence = 1;
+    Fault anywhere = first;
+    if (anywhere.point) anywhere.point->topic.clear();
+    return matches_any(options.skip, {fault}) || matches_any(options.skip, {first}) ||
+           matches_any(options.skip, {anywhere});
+  });
+}
+
 void add_trials_by_name(const Options& options, const Profile& profile,
                         std::vector<Faults>& trials) {
   for (const std::string& name : options.only) {

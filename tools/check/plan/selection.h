@@ -10,6 +10,10 @@ namespace fencepost::check {
 // Removes the trials that the options leave out.
 void keep_selected(const Options& options, std::vector<Faults>& trials);
 
+// Whether --skip names one of the faults by itself, also at the first such request or without its
+// topic.
+bool has_skipped_fault(const Options& options, const Faults& trial);
+
 // Adds those that --only names, whether or not a plan has them.
 void add_trials_by_name(const Options& options, const Profile& profile,
                         std::vector<Faults>& trials);

@@ -183,8 +183,9 @@ std::set<std::string> repeated_writes_in(const History& history, const Profile& 
       writes.push_back(point);
   std::set<std::string> names;
   for (const Point& point : writes)
-    if (std::count_if(history.begin(), first_commit,
-                      [&](const SharedEntry& entry) { return is_at_point(*entry, point); }) > 1)
+    if (std::count_if(history.begin(), first_commit, [&](const SharedEntry& entry) {
+          return is_at_point(*entry, point);
+        }) > writes_per_record(point, profile))
       names.insert(name_of(point));
   return names;
 }
@@ -354,6 +355,7 @@ Run run_fault_free(const RunSetup& setup) {
       std::ranges::all_of(run.profile.own_topics(),
                           [&](const std::string& it) { return run.profile.may_commit(it); });
   run.profile.carriers = bed.early_commits().carriers();
+  run.profile.writes_per_record = bed.early_commits().writes_per_record();
   run.profile.repeated_writes = repeated_writes_in(run.history, run.profile);
   if (setup.watches_files) run.profile.files = watch.files();
   run.profile.runs_on_jvm = bed.supervisor().has_started_jvm();
