@@ -59,8 +59,8 @@ Faults write_failures(const Options& options, const Profile& profile) {
   return failures;
 }
 
-// The two errors for a topic share its cases. Many programs exit at a denied write, so the later
-// writes, where most handlers go wrong, get the other error.
+// The two errors for a topic share its cases. A program may exit at a denied write without running
+// its handler, so the later writes of a poll get the other error.
 bool is_quick_case(const Fault& failure, std::size_t index) {
   const ErrorCode left_out = handler_cases.at(index).is_later
                                  ? ErrorCode::topic_authorization_failed
