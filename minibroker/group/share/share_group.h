@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "minibroker/group/consumer/consumer_group.h"
+#include "protocol/base/time.h"
 #include "protocol/records/record_batch.h"
 
 namespace fencepost::minibroker {
