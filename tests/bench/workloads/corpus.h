@@ -5,6 +5,7 @@
 
 #include <fcntl.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -32,7 +33,12 @@ static inline struct Field next_field(const char** at) {
 // Its memory is never freed.
 static inline struct Corpus open_corpus(const char* path) {
   const int file = open(path, O_RDONLY);
-  const size_t size = (size_t)lseek(file, 0, SEEK_END);
+  const off_t file_size = file < 0 ? -1 : lseek(file, 0, SEEK_END);
+  if (file_size < 0) {
+    perror(path);
+    exit(2);
+  }
+  const size_t size = (size_t)file_size;
   const char* at = (const char*)mmap(NULL, size, PROT_READ, MAP_PRIVATE | MAP_POPULATE, file, 0);
   struct Corpus corpus = {(const char**)malloc(size), 0};
   if (at == MAP_FAILED || corpus.records == NULL) abort();
