@@ -105,7 +105,7 @@ void add_dating_scans(LagReading& reading, std::vector<LogScan>& scans) {
   std::map<std::int64_t, DatedOffset> known;
   if (memory != nullptr) known.swap(memory->dates);
   const auto find_date = [&](std::int64_t offset, std::optional<DatedOffset>& date) {
-    const bool is_remembered = date.has_value();
+    const bool is_remembered = memory != nullptr && date.has_value();
     const auto take = [memory, offset, &date](const DatedOffset& record) {
       date = record;
       if (memory != nullptr) memory->dates[offset] = record;

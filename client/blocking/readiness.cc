@@ -32,6 +32,7 @@ void Readiness::renew() {
 void Readiness::set(bool is_readable) {
   if (is_readable == is_readable_) return;
   char byte = 0;
+  // NOLINTNEXTLINE(clang-analyzer-unix.BlockInCriticalSection): the pipe has O_NONBLOCK
   const ssize_t count = is_readable ? write(ends_[1], &byte, 1) : read(ends_[0], &byte, 1);
   is_readable_ = is_readable && count == 1;
 }

@@ -136,6 +136,7 @@ void Receiver::stop_membership(Lock& lock, Instant deadline) {
 }
 
 void Receiver::serve_rebalance(Lock& lock, Instant deadline) {
+  CHECK(subscription_->pending.has_value());
   apply(lock, *std::exchange(subscription_->pending, std::nullopt), deadline,
         [](Subscription& it) { it.served.set(); });
 }

@@ -31,6 +31,7 @@ struct SettingType {
   std::int64_t most = INT32_MAX;
 };
 
+// NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): rows may omit the last two columns
 struct SettingKey {
   enum class Spelling {
     plain,

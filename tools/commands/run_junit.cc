@@ -35,7 +35,8 @@ std::string run_junit_report(std::span<const scenario::VariantResult> results, b
 void write_unfinished_junit(const std::string& path,
                             std::span<const scenario::VariantResult> results, bool is_strict) {
   // Each write repeats all results, so a very long run leaves out up to a hundredth of them.
-  if (results.size() > 400 && results.size() % std::bit_floor(results.size() / 100) != 0) return;
+  const std::size_t interval = std::bit_floor(results.size() / 100);
+  if (interval >= 4 && results.size() % interval != 0) return;
   std::error_code ignored;
   if (!std::filesystem::is_regular_file(path, ignored) || path.starts_with("/dev/")) return;
   std::vector<scenario::VariantResult> all(results.begin(), results.end());

@@ -161,8 +161,11 @@ std::vector<protocol::NewRecord> share_group_records(const std::string& group_id
 
 bool replay_share_record(ShareGroups& groups, const protocol::Record& record) {
   if (!record.key) return false;
-  const auto type = static_cast<ShareRecord>(protocol::Reader(*record.key).int16());
-  if (type < ShareRecord::member || type > ShareRecord::partitions) return false;
+  const std::int16_t number = protocol::Reader(*record.key).int16();
+  if (number < static_cast<std::int16_t>(ShareRecord::member) ||
+      number > static_cast<std::int16_t>(ShareRecord::partitions))
+    return false;
+  const auto type = static_cast<ShareRecord>(number);
   KeyOfShareMember key;
   if (type == ShareRecord::member || type == ShareRecord::target || type == ShareRecord::current) {
     if (!read_prefixed(record.key, key)) return false;

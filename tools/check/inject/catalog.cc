@@ -40,7 +40,7 @@ constexpr FaultDefinition opening(Action action, const char* name, const char* d
                                   const char* event, Act& act, const Postcondition& shown,
                                   Traits traits = {}, const char* obstacle = "") {
   traits.add(opens_trial);
-  return {action, name, description, event, at_once, act, shown, traits, nullptr, obstacle};
+  return {action, traits, name, description, event, at_once, act, shown, nullptr, obstacle};
 }
 
 template <CompressionType Codec>
@@ -54,7 +54,7 @@ constexpr FaultDefinition disturbance(Action action, const char* name, const cha
                                       const char* event, const Points& points, Act& act,
                                       const Postcondition& shown, Traits traits = {},
                                       void (*lead_in)(Strike&) = nullptr) {
-  return {action, name, description, event, points, act, shown, traits, lead_in};
+  return {action, traits, name, description, event, points, act, shown, lead_in};
 }
 
 constexpr FaultDefinition definitions[] = {

@@ -116,13 +116,13 @@ struct Postcondition {
 
 struct FaultDefinition {
   Action action;
+  Traits traits;
   std::string_view name;
   std::string_view description;  // an imperative, which an error code and the point continue
   std::string_view event;        // what the program has survived, in the plural
   const Points& points;
   bool (&act)(Strike&);  // false if there was nothing to act on
   const Postcondition& postcondition;
-  Traits traits;
   void (*lead_in)(Strike&) = nullptr;       // runs while the request is held, ahead of the fault
   std::string_view obstacle_on_kafka = {};  // why it cannot be done on real Kafka
 };
