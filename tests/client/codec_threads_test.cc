@@ -1,6 +1,7 @@
 // The process's pool of compression threads, which the simulation replaces.
 #include "client/blocking/codec_threads.h"
 
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include <asio/executor_work_guard.hpp>
@@ -16,11 +17,11 @@ namespace fencepost::client {
 namespace {
 
 struct PoolScene {
-  // The job waits at the gate.
+  // The job waits at the gate. The glibc 2.28 of conda-forge has no gettid().
   void submit(CodecThreads& client, char name) {
     const auto thread = std::make_shared<int>();
     client.submit({[this, thread](protocol::Codecs&) {
-                     *thread = gettid();
+                     *thread = static_cast<int>(syscall(SYS_gettid));
                      has_begun = true;
                      has_begun.notify_all();
                      gate.wait();
