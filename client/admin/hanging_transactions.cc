@@ -14,6 +14,8 @@ using protocol::ErrorCode;
 
 namespace {
 
+constexpr const char* describe_ids_acl = "DESCRIBE on TransactionalId";
+
 bool is_open(const ActiveProducer& producer) {
   return producer.current_txn_start_offset >= 0;
 }
@@ -139,6 +141,7 @@ struct KnownProducers {
   std::map<std::int64_t, std::string> transactional_ids;
   std::map<std::int32_t, std::vector<std::string>> by_coordinator;
   std::optional<Error> doubt;  // why one that none lists may be known all the same
+  bool may_see_coordinators = true;
 };
 
 Task<KnownProducers> known_producers(ClusterClient& cluster,
@@ -152,6 +155,8 @@ Task<KnownProducers> known_producers(ClusterClient& cluster,
       co_await list_transactions(cluster, std::move(filter));
   if (!listed) co_return listed.error();
   KnownProducers known;
+  known.may_see_coordinators = std::ranges::count(*asked, ErrorCode::topic_authorization_failed,
+                                                  &TopicMetadata::error_code) == 0;
   for (const CoordinatorTransactions& coordinator : *listed) {
     if (coordinator.failure.has_value()) known.doubt = coordinator.failure;
     for (const auto& transaction : coordinator.transactions) {
@@ -211,6 +216,10 @@ Task<void> ask_coordinators(ClusterClient& cluster, const HangingScope& scope, s
       if (doubt.empty() && !is_old(candidate.producer, now_ms, scope.age_min))
         doubt = "the transaction is young, and ids that this user may not see are left out";
       candidate.is_certain = doubt.empty();
+      if (!candidate.is_certain && !candidate.is_coordinator_unavailable)
+        candidate.missing_acl = known->may_see_coordinators
+                                    ? describe_ids_acl
+                                    : "DESCRIBE on Topic __transaction_state";
       candidate.reason =
           doubt.empty() ? "every coordinator answers, and none knows the producer id"
                         : "no coordinator lists the producer id, but one may know it: " + doubt;
@@ -227,6 +236,7 @@ Task<void> ask_coordinators(ClusterClient& cluster, const HangingScope& scope, s
     const std::optional<Error> silence = silence_of(found->second, described);
     candidate.is_certain = !silence;
     candidate.is_coordinator_unavailable = silence && is_retriable(*silence);
+    if (silence && !is_retriable(*silence)) candidate.missing_acl = describe_ids_acl;
     candidate.reason =
         !silence ? why_hanging(candidate.partition, candidate.producer, *described)
                  : "its coordinator does not tell whether it will end it: " + silence->text;

@@ -39,6 +39,8 @@ struct HangingTransaction {
   // It is uncertain because a coordinator is down, moving or loading: a later search may tell.
   bool is_coordinator_unavailable = false;
   std::optional<DescribedTransaction> described = std::nullopt;  // the coordinator's current state
+  // If a permission would end the uncertainty, that ACL, such as "DESCRIBE on TransactionalId".
+  std::string missing_acl = {};
 };
 
 struct HangingSearch {

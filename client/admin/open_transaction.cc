@@ -106,7 +106,11 @@ Task<HangingTransaction> check_hanging(ClusterClient& cluster, TopicPartition pa
     co_return left_unchecked(transaction, search.error());
   const Result<std::optional<DescribedTransaction>> logged =
       co_await find_in_coordinator_logs(cluster, producer.producer_id, budget);
-  if (!logged) co_return left_unchecked(transaction, logged.error());
+  if (!logged) {
+    if (logged.error().kind == ErrorKind::refused && logged.error() != read_limit_reached())
+      transaction.missing_acl = "READ on Topic __transaction_state";
+    co_return left_unchecked(transaction, logged.error());
+  }
   transaction.described = *logged;
   transaction.reason = "no coordinator's log has the producer id";
   if (transaction.described) {

@@ -309,6 +309,7 @@ TEST_CASE("A transaction may not hang when its coordinator is down", "[client][h
   const HangingTransaction hanging = world.search(scope).found.at(0);
   CHECK_FALSE(hanging.is_certain);
   CHECK(hanging.reason.find(" has no leader") != std::string::npos);
+  CHECK(hanging.missing_acl.empty());
 }
 
 TEST_CASE("A transaction may not hang when the user may not see all transactional.ids",
@@ -322,6 +323,10 @@ TEST_CASE("A transaction may not hang when the user may not see all transactiona
   const HangingTransaction hanging = world.search(scope).found.at(0);
   CHECK_FALSE(hanging.is_certain);
   CHECK(hanging.reason.find("TRANSACTIONAL_ID_AUTHORIZATION_FAILED") != std::string::npos);
+  CHECK(hanging.missing_acl == "DESCRIBE on TransactionalId");
+
+  world.leave_to_admin(ResourceType::topic, "__transaction_state");
+  CHECK(world.search(scope).found.at(0).missing_acl == "DESCRIBE on Topic __transaction_state");
 }
 
 TEST_CASE("A young transaction may not hang when no coordinator lists its producer",

@@ -100,15 +100,33 @@ def demands_of_rights(event, history):
     elif history["rights"] in ("own_names", "unprotected") and event == "steady" and not history["group"]:
         yield f"absent(count_over_time({warning}[1d]))"
         yield "max_over_time(fencepost_exporter_list_complete[1d]) == 1"
+    if not hides_coordinators(history):
+        return
+    yield 'count_over_time(fencepost_exporter_warning{permission="DESCRIBE on TransactionalId"}[1d])'  # it has that
+    if event == "lost_marker":
+        yield 'absent(count_over_time(ALERTS{alertstate="firing",permission="READ on Topic __transaction_state"}[1d]))'
+        yield 'fencepost_exporter_problem{cause="hanging_transaction"} offset 30s == 0'
+
+
+def play(program, seed, event, minutes, is_incident):
+    length = minutes + (9 if event in ("recovery", "deleted_group") else 5)
+    if not is_incident:
+        length = max(length, 21)  # a healthy producer and its consumer may each commit only every ten minutes
+    return json.loads(subprocess.check_output(
+        [program, *map(str, [seed, event, length, "incident" if is_incident else "healthy", minutes])]))
+
+
+def hides_coordinators(history):
+    """Without ListTransactions, only __transaction_state shows that a transaction hangs."""
+    return not history["lists_transactions"] and history["rights"].startswith("own_names")
 
 
 def judge(seed, program):
     event, minutes, severity, causes = EVENTS[seed % len(EVENTS)]
-    length = minutes + (9 if event in ("recovery", "deleted_group") else 5)
-    if not causes:
-        length = max(length, 21)  # a healthy producer and its consumer may each commit only every ten minutes
-    history = json.loads(subprocess.check_output(
-        [program, *map(str, [seed, event, length, "incident" if causes else "healthy", minutes])]))
+    history = play(program, seed, event, minutes, bool(causes))
+    if event == "lost_marker" and hides_coordinators(history):
+        minutes, causes = 15, "open_transaction"  # as for a dead producer
+        history = play(program, seed, event, minutes, is_incident=True)
     if event == "no_coordinator" and history["rights"].startswith("own_names"):
         causes += "|broker_unavailable|cluster_unreachable"  # this user cannot see the leaders of __consumer_offsets
     runs, end, restart = history["runs"], history["end_ms"], history["onset_ms"] + minutes * MINUTE
@@ -140,6 +158,13 @@ def judge(seed, program):
         run["metrics"] += f"up {int(bool(run['metrics']))}\n"
     complaint = evaluate(scrape(runs, last), [(now - start, it) for now, it in queries], "exporter-alerts.yml")
     assert not complaint, f"{complaint}\n{timeline(history)}"
+
+
+def a_hanging_transaction_pages_where_the_user_cannot_see_that_it_hangs(program):
+    seed = 786826421
+    assert EVENTS[seed % len(EVENTS)][0] == "lost_marker"
+    assert hides_coordinators(play(program, seed, "lost_marker", 0, is_incident=True))
+    judge(seed, program)
 
 
 def targets_and_groups_are_told_apart(_):
@@ -184,7 +209,8 @@ def main(program):
     first = int(os.environ.get("FENCEPOST_SEED", "1"))
     seeds = [*range(first, first + int(os.environ.get("HISTORIES", "8"))), *range(len(EVENTS) - 3, len(EVENTS))]
     seeds.append(134759795)  # a complete listing lacks the group of an offline coordinator
-    fixed = [targets_and_groups_are_told_apart, the_manual_gives_groups_their_own_thresholds]
+    fixed = [a_hanging_transaction_pages_where_the_user_cannot_see_that_it_hangs,
+             targets_and_groups_are_told_apart, the_manual_gives_groups_their_own_thresholds]
     cases.run([(f"FENCEPOST_SEED={it} {EVENTS[it % len(EVENTS)][0]}", functools.partial(judge, it))
                for it in seeds] + [(it.__name__.replace("_", " "), it) for it in fixed], program)
 

@@ -76,6 +76,14 @@ DrawnCluster draw_monitored_cluster(std::uint64_t seed, const std::string& event
   return drawn;
 }
 
+// Kafka 2.8 lacks ListTransactions, and a proxy of that age hides it.
+bool lists_transactions(const DrawnCluster& drawn) {
+  constexpr protocol::ApiKey key = protocol::ApiKey::list_transactions;
+  const auto cap = drawn.quirks.version_caps.find(key);
+  return !drawn.settings.era.versions_of(key).is_empty() &&
+         (cap == drawn.quirks.version_caps.end() || cap->second >= 0);
+}
+
 PipelinePlan draw_pipeline(Random& random, Duration timeout_max, bool is_healthy) {
   const auto seconds_of = [&random](const std::vector<int>& values) {
     return Duration(seconds(values[random.below(values.size())]));
@@ -157,6 +165,7 @@ class MonitoredHistory : public LiveCluster {
             {"commits", std::min(pipeline_.commits, pipeline_.offset_commits)},
             {"reads_configs", drawn_.acls != monitor_acls(MonitorRights::all, false)},
             {"rights", to_string(rights_)},
+            {"lists_transactions", lists_transactions(drawn_)},
             {"group", options_.group},
             {"records", record_fates()},
             {"runs", runs_}};

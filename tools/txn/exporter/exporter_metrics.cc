@@ -157,6 +157,8 @@ AffectedGroups affected_groups(const Result<void>& result, const GroupChecks& ch
   for (const FindingCause cause : cluster_causes)
     if (!has_gap || cause < findings.begin()->cause) affected.try_emplace(cause_code(cause));
   if (!has_gap) affected.try_emplace("under_min_isr");
+  if (std::ranges::count(findings, FindingCause::unchecked_transaction, &ProbeFinding::cause) > 0)
+    affected.erase(cause_code(FindingCause::hanging_transaction));
   for (const ProbeFinding& it : findings)
     if (std::ranges::count(cluster_causes, it.cause) > 0)
       affected[cause_code(it.cause)].insert(it.group);

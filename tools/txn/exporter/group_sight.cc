@@ -21,8 +21,9 @@ const char* acl_for_partition(const GroupCheck& check, const client::PartitionPr
     return *lag->read_failure == client::read_limit_reached() ? nullptr : "READ on Topic";
   if (lag->counts.is_estimate && lag->counts.readable == 0) return nullptr;
   if (check.lag.share && !check.lag.share->are_known) return "DESCRIBE_CONFIGS on Group";
-  if (!std::ranges::all_of(lag->open_ahead, &client::HangingTransaction::is_certain))
-    return "DESCRIBE on TransactionalId";
+  for (const client::HangingTransaction& transaction : lag->open_ahead)
+    if (!transaction.is_certain && !transaction.is_coordinator_unavailable)
+      return transaction.missing_acl.empty() ? nullptr : transaction.missing_acl.c_str();
   return check.lag.share ? nullptr : "READ on Topic";
 }
 
@@ -58,6 +59,10 @@ GroupSight judge_sight(const GroupCheck& check, const GroupMemory& memory) {
     if (acl != nullptr) sight.missing_acls.insert(acl);
     sight.is_incomplete = sight.is_incomplete || acl == nullptr || is_lost;
   }
+  // A transaction that the group has reached is no gap, but it may hang all the same.
+  for (const client::GroupBlocker& blocker : check.lag.blocking.blockers)
+    if (blocker.transaction && !blocker.transaction->missing_acl.empty())
+      sight.missing_acls.insert(blocker.transaction->missing_acl);
   return sight;
 }
 
