@@ -16,6 +16,7 @@ from manual_reader import (
     QUICK_CHECKS,
     Page,
     Reader,
+    answers_to_workers,
     manual_diagrams_are_drawn,
     manual_links_lead_to_files,
 )
@@ -166,6 +167,13 @@ def the_projects_manual_builds(work):
     run(ROOT / "tools/site", "--manual-only", "--output", work)
 
 
+def only_the_manual_for_an_exam_lacks_the_answers_to_workers(work):
+    assert {"DESIGNS.html", "SERVICES.html", "searchindex.js"} <= answers_to_workers(work / "manual")
+    run(ROOT / "tools/site", "--manual-only", "--no-solutions", "--output", work / "exam")
+    assert not (answering := answers_to_workers(work / "exam")), answering
+    assert "Learn or teach exactly-once" in (work / "exam/manual/README.html").read_text()
+
+
 BUILD_CHECKS = [
     each_mistake_fails_the_build_and_keeps_the_last_manual,
     only_a_manual_is_replaced,
@@ -176,6 +184,7 @@ BUILD_CHECKS = [
     answers_are_left_out_however_their_heading_is_typed,
     solutions_and_untracked_files_are_not_published,
     the_projects_manual_builds,
+    only_the_manual_for_an_exam_lacks_the_answers_to_workers,
 ]
 
 if __name__ == "__main__":

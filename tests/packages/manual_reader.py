@@ -4,6 +4,7 @@ import contextlib
 import functools
 import http.server
 import json
+import re
 import sys
 import threading
 from html.parser import HTMLParser
@@ -73,6 +74,13 @@ def manual_has_no_solutions(manual):
         ids = Page(manual / f"scenarios/course/{chapter.stem}.html").ids
         assert "exercises" in ids and "reference-answers" not in ids, chapter
     assert "#reference-answers" not in (manual / "searchindex.js").read_text()
+
+
+def answers_to_workers(site):
+    """The names of the files that have a line from the solution of an exercise with workers."""
+    line = re.compile(r"unique: inbox|into: \[orders, outbox\]|- txn_offset_commit: \{offsets: consumed\}")
+    files = [*site.rglob("content.js"), *site.rglob("searchindex.js"), *site.rglob("*.html")]
+    return {it.name for it in files if line.search(it.read_text())}
 
 
 def manual_diagrams_are_drawn(manual):
