@@ -103,6 +103,8 @@ def demands_of_rights(event, history):
     if not hides_coordinators(history):
         return
     yield 'count_over_time(fencepost_exporter_warning{permission="DESCRIBE on TransactionalId"}[1d])'  # it has that
+    if event == "under_min_isr":
+        yield 'absent(count_over_time(ALERTS{alertstate="firing",cause=~".*under_min_isr|waiting_for_replicas"}[1d]))'
     if event == "lost_marker":
         yield 'absent(count_over_time(ALERTS{alertstate="firing",permission="READ on Topic __transaction_state"}[1d]))'
         yield 'fencepost_exporter_problem{cause="hanging_transaction"} offset 30s == 0'
@@ -129,6 +131,8 @@ def judge(seed, program):
         history = play(program, seed, event, minutes, is_incident=True)
     if event == "no_coordinator" and history["rights"].startswith("own_names"):
         causes += "|broker_unavailable|cluster_unreachable"  # this user cannot see the leaders of __consumer_offsets
+    if event == "under_min_isr" and hides_coordinators(history) and not history["reads_configs"]:
+        causes += "|open_transaction"  # this user sees neither min.insync.replicas nor that a marker is due
     runs, end, restart = history["runs"], history["end_ms"], history["onset_ms"] + minutes * MINUTE
     start = runs[0]["time_ms"]
     records = [Record(*(math.inf if it == -1 else it for it in row)) for row in history["records"]]
@@ -160,11 +164,12 @@ def judge(seed, program):
     assert not complaint, f"{complaint}\n{timeline(history)}"
 
 
-def a_hanging_transaction_pages_where_the_user_cannot_see_that_it_hangs(program):
-    seed = 786826421
-    assert EVENTS[seed % len(EVENTS)][0] == "lost_marker"
-    assert hides_coordinators(play(program, seed, "lost_marker", 0, is_incident=True))
-    judge(seed, program)
+def a_stuck_transaction_pages_where_the_user_cannot_ask_its_coordinator(program):
+    for seed, event in [(786826421, "lost_marker"), (1175, "under_min_isr")]:
+        history = play(program, seed, event, 0, is_incident=True)
+        assert EVENTS[seed % len(EVENTS)][0] == event and hides_coordinators(history)
+        assert event == "lost_marker" or not history["reads_configs"]
+        judge(seed, program)
 
 
 def targets_and_groups_are_told_apart(_):
@@ -209,7 +214,7 @@ def main(program):
     first = int(os.environ.get("FENCEPOST_SEED", "1"))
     seeds = [*range(first, first + int(os.environ.get("HISTORIES", "8"))), *range(len(EVENTS) - 3, len(EVENTS))]
     seeds.append(134759795)  # a complete listing lacks the group of an offline coordinator
-    fixed = [a_hanging_transaction_pages_where_the_user_cannot_see_that_it_hangs,
+    fixed = [a_stuck_transaction_pages_where_the_user_cannot_ask_its_coordinator,
              targets_and_groups_are_told_apart, the_manual_gives_groups_their_own_thresholds]
     cases.run([(f"FENCEPOST_SEED={it} {EVENTS[it % len(EVENTS)][0]}", functools.partial(judge, it))
                for it in seeds] + [(it.__name__.replace("_", " "), it) for it in fixed], program)
