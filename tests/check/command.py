@@ -22,7 +22,7 @@ WORKER = [FENCEPOST, *shlex.split("worker --bootstrap {bootstrap} --group g --in
 
 def run(command: list[str], code: int) -> str:
     done = subprocess.run(command, capture_output=True, text=True, check=False)
-    assert done.returncode == code, f"{shlex.join(command)} exited with {done.returncode}\n{done.stdout}{done.stderr}"
+    assert done.returncode == code, f"{shlex.join(map(str, command))} exited with {done.returncode}\n{done.stdout}{done.stderr}"
     return done.stdout or done.stderr
 
 
