@@ -391,11 +391,16 @@ def long_dropped_buffer_before_slow_writes():
     assert "lost" in api_service("drops-buffer slow-calls", "--only busy+restart", 1)["summary"]
 
 
-def long_dropped_buffer_behind_long_poll():
+def long_dropped_buffer_behind_long_poll(*variables):
     """The service polls until its buffer is due, so it notices SIGTERM earlier only if a record arrives."""
     options = ["--wrong=9108", "--depths=quick", "--options=--only busy+restart"]
-    output = run([relay()[0], "-B", HERE / "generated/measure.py", FENCEPOST, *options], 0)
+    output = run(["env", *variables, relay()[0], "-B", HERE / "generated/measure.py", FENCEPOST, *options], 0)
     assert "(upsert, drops-buffer-at-shutdown)" in output and "1 cause true" in output, output
+
+
+def long_dropped_buffer_with_late_signal_handler():
+    """The first record after SIGTERM arrives before the handler has run."""
+    long_dropped_buffer_behind_long_poll("SIGNAL_SECONDS=0.015")
 
 
 def long_every_step():

@@ -1,9 +1,10 @@
-"""Runs the service that design.py draws. usage: service.py correct|wrong|repaired SEED"""
+"""Runs the service that design.py draws. usage: [SIGNAL_SECONDS=0] service.py correct|wrong|repaired SEED"""
 
 import os
 import signal
 import sys
 import threading
+import time
 
 from design import PLAIN, draw
 from outbox import Outbox
@@ -35,6 +36,8 @@ def main():
     for it in stages:
         it.start()
     signal.sigwait([signal.SIGTERM])
+    if delay := os.environ.get("SIGNAL_SECONDS"):  # as when this thread has to wait for a core
+        time.sleep(float(delay))
     STOPPING.set()
     for it in stages:
         it.join()

@@ -32,7 +32,14 @@ void acts::let_consumer_start(Strike& it) {
 bool acts::restart(Strike& it) {
   it.bed.supervisor().terminate(Slot::a);
   // Without a new record, a program may stay in its poll until the buffer is due, and write it.
-  if (it.is_busy) it.bed.feed_untouched(1);
+  // It polls again if the record comes before its signal handler has run, so two more follow.
+  if (it.is_busy) {
+    it.bed.feed_untouched(1);
+    for (const Duration pause : {10ms, 40ms}) {
+      it.bed.hold_for(pause);
+      it.bed.feed_untouched(1);
+    }
+  }
   if (it.held) it.bed.wait_at_most(200ms);
   return true;
 }
