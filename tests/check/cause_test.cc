@@ -104,6 +104,8 @@ class ScriptedRun {
                                            {"position", Api::offset_fetch},
                                            {"lookup", Api::list_offsets},
                                            {"init", Api::init_producer_id},
+                                           {"heartbeat", Api::heartbeat},
+                                           {"join", Api::join_group},
                                            {"sync", Api::sync_group},
                                            {"acquire", Api::share_fetch},
                                            {"accept", Api::share_acknowledge},
@@ -120,6 +122,9 @@ class ScriptedRun {
     if (has("end")) request.is_commit = !has("abort");
     if (has("refused")) response.error = protocol::ErrorCode::unknown_server_error;
     if (has("retriable")) response.error = protocol::ErrorCode::kafka_storage_error;
+    if (has("expelled")) response.error = protocol::ErrorCode::unknown_member_id;
+    if (has("anew")) response.error = protocol::ErrorCode::member_id_required;
+    if (has("other-group")) request.group_id = "other";
     if (has("idempotent")) {
       request.producer_id = has("renewed") ? 2 : 1;
       request.partitions[0].base_sequence = has("other") ? 1 : 0;
@@ -349,6 +354,27 @@ TEST_CASE("a rewind may be the client's only if an offset reset was pending", "[
   }
 }
 
+TEST_CASE("a reset may be the client's if it outlives the consumer's membership", "[check]") {
+  const char* const race = "heartbeat expelled, join anew, lookup 0";
+  for (const auto& [start, thaw, fits] :
+       {std::tuple{"position -1", race, true},
+        {"position -1, fetch mid", race, true},
+        {"position -1, fetch", race, false},
+        {"position 0", race, false},
+        {"position -1", "heartbeat expelled, lookup 0, fetch, join anew", false},
+        {"position -1", "heartbeat expelled, join anew", false},
+        {"position -1", "join anew, lookup 0", false},
+        {"position -1", "heartbeat expelled other-group, join anew other-group, lookup 0",
+         false}}) {
+    const std::string script = std::string(start) + ", B1 fetch, write txn, offsets, end, A1 " +
+                               thaw + ", fetch, sync, position 6, write txn, offsets, end";
+    CAPTURE(script);
+    const Diagnosis found = diagnose(ScriptedRun("twice", script).violation());
+    CHECK((found.id == "reset-despite-offset") == fits);
+    CHECK(found.fits_client_race == fits);
+  }
+}
+
 TEST_CASE("a commit that left the record out is a part of its history", "[check]") {
   CHECK(diagnose(ScriptedRun("twice row", "fetch, commit 3, A2 fetch").violation()).story.at(2) ==
         "A1 committed offsets that do not pass it");
@@ -388,6 +414,10 @@ TEST_CASE("in a chain, the rules apply to the stage that went wrong", "[check]")
   CHECK(blamed("twice chain",
                "fetch, write mid txn, offsets, end, fetch mid, write, A2 fetch mid, write, commit "
                "mid") == "mid -> out: no-transaction");
+  // A zombie of the first stage aborts its copy after the second stage has got the record.
+  CHECK(blamed("twice chain",
+               "B1 fetch, write mid txn, offsets, end, fetch mid, write, A1 write mid txn gone, "
+               "end abort, fetch mid, write, commit mid") == "mid -> out: no-transaction");
 }
 
 TEST_CASE("any history gets a diagnosis with its evidence in order", "[check]") {

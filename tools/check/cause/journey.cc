@@ -133,13 +133,15 @@ class Tracer {
       });
     };
     std::string failed;
+    std::set<std::string> reached;  // a failed write to one of these comes from an earlier stage
     for (const Handoff& it : handoffs_.all) {
       if (!it.sources.contains(source) || it.target == last || !run_.fault_free.consumes(it.target))
         continue;
-      failed = it.target;
+      if (!reached.contains(it.target)) failed = it.target;
       if (!it.took_effect() || it.record.offset < 0) continue;
       if (journey.symptom != Symptom::missing && copies_in(it.target) > 1) break;
       journey.record = it.record;
+      reached.insert(it.target);
       failed.clear();
     }
     if (failed.empty()) failed = usual_successor(journey.record.partition.topic);

@@ -48,6 +48,34 @@ SharedEntry position_for(const Journey& it, const Handoff& handoff) {
   return last;
 }
 
+// The group had no offset at `read`, and expelled the consumer before its first Fetch. The consumer
+// noticed that, and still finished its offset reset and fetched, without asking for offsets again.
+Cause reset_after_expulsion(const Journey& it, const SharedEntry& read, const SharedEntry& fetch) {
+  const auto in_group = [&](const SharedEntry& after, ApiKey api, protocol::ErrorCode error) {
+    return it.find(after, fetch, [&](const Entry& entry) {
+      return entry.process == read->process && entry.is(api) && entry.response &&
+             entry.response->error == error && entry.request.group_id == read->request.group_id;
+    });
+  };
+  const SharedEntry expelled =
+      in_group(read, ApiKey::heartbeat, protocol::ErrorCode::unknown_member_id);
+  if (!expelled) return std::nullopt;
+  const SharedEntry rejoin =
+      in_group(expelled, ApiKey::join_group, protocol::ErrorCode::member_id_required);
+  const SharedEntry lookup = it.find(expelled, fetch, read->process, ApiKey::list_offsets);
+  if (!rejoin || !lookup || it.find(read, rejoin, [&](const Entry& entry) {
+        return entry.process == read->process && entry.is(ApiKey::fetch) &&
+               it.offset_in(entry.request);
+      }))
+    return std::nullopt;
+  return Explanation{
+      "The consumer lost the partition while it was applying auto.offset.reset, and then fetched "
+      "it from the start of the log, although another instance had taken over. If the program does "
+      "not seek there, the fault is in its client. Skip records below the committed offset.",
+      {read, expelled, lookup},
+      true};
+}
+
 // Only the names of the headers are shown.
 std::string changed_headers(const Repetition& twice) {
   if (twice.first == nullptr || twice.first->entry->call.protocol != Protocol::http) return "";
@@ -282,9 +310,10 @@ Cause rules::no_generation(const Journey& it) {
 Cause rules::reset_despite_offset(const Journey& it) {
   const Handoff* second = committed_twice(it).second;
   const SharedEntry read = second != nullptr ? position_for(it, *second) : nullptr;
-  if (!read ||
-      it.offset_in(read->response.value_or(minibroker::sim::ResponseSummary())) <= it.record.offset)
-    return std::nullopt;
+  if (!read) return std::nullopt;
+  const auto committed = it.offset_in(read->response.value_or(minibroker::sim::ResponseSummary()));
+  if (committed == -1) return reset_after_expulsion(it, read, it.fetch_before(second->entry));
+  if (committed <= it.record.offset) return std::nullopt;
   const SharedEntry lookup = it.find(read, second->entry, read->process, ApiKey::list_offsets);
   if (!lookup) return std::nullopt;
   // A reset is pending from an assignment without a committed offset until the next Fetch.
