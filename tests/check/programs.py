@@ -513,7 +513,9 @@ def long_duplicates_by_client_defect():
 
 
 def long_order_after_refused_batch():
-    options = "--ordered --only error=UNKNOWN_SERVER_ERROR:before:Produce"
+    """With several keys, the client's threads decide whose batch is refused, and that key may have no later record."""
+    Path("one-key.jsonl").write_text("".join(f'{{"key": "k", "value": {100001 + it}}}\n' for it in range(80)))
+    options = "--records one-key.jsonl --ordered --only error=UNKNOWN_SERVER_ERROR:before:Produce"
     assert "enable.gapless.guarantee" in service("late-reports", options, 1)["trials"][0]["cause"]["text"]
     assert causes(service("late-reports gapless", options, 0)) == ["passed"]
 
