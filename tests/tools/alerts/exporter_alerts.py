@@ -100,11 +100,13 @@ def demands_of_rights(event, history):
     elif history["rights"] in ("own_names", "unprotected") and event == "steady" and not history["group"]:
         yield f"absent(count_over_time({warning}[1d]))"
         yield "max_over_time(fencepost_exporter_list_complete[1d]) == 1"
+    if event == "under_min_isr" and (hides_coordinators(history) or doubts_offsets_log(history)):
+        yield 'absent(count_over_time(ALERTS{alertstate="firing",cause=~".*under_min_isr|waiting_for_replicas"}[1d]))'
+    if event == "under_min_isr" and doubts_offsets_log(history):
+        yield 'absent(count_over_time(ALERTS{alertstate="firing",cause="broker_unavailable"}[1d]))'
     if not hides_coordinators(history):
         return
     yield 'count_over_time(fencepost_exporter_warning{permission="DESCRIBE on TransactionalId"}[1d])'  # it has that
-    if event == "under_min_isr":
-        yield 'absent(count_over_time(ALERTS{alertstate="firing",cause=~".*under_min_isr|waiting_for_replicas"}[1d]))'
     if event == "lost_marker":
         yield 'absent(count_over_time(ALERTS{alertstate="firing",permission="READ on Topic __transaction_state"}[1d]))'
         yield 'fencepost_exporter_problem{cause="hanging_transaction"} offset 30s == 0'
@@ -123,6 +125,11 @@ def hides_coordinators(history):
     return not history["lists_transactions"] and history["rights"].startswith("own_names")
 
 
+def doubts_offsets_log(history):
+    """This user sees that a partition refuses writes, but not whether __consumer_offsets does too."""
+    return history["reads_configs"] and history["rights"].startswith("own_names")
+
+
 def judge(seed, program):
     event, minutes, severity, causes = EVENTS[seed % len(EVENTS)]
     history = play(program, seed, event, minutes, bool(causes))
@@ -133,6 +140,8 @@ def judge(seed, program):
         causes += "|broker_unavailable|cluster_unreachable"  # this user cannot see the leaders of __consumer_offsets
     if event == "under_min_isr" and hides_coordinators(history) and not history["reads_configs"]:
         causes += "|open_transaction"  # this user sees neither min.insync.replicas nor that a marker is due
+    if event == "under_min_isr" and doubts_offsets_log(history):
+        causes += "|broker_unavailable"
     runs, end, restart = history["runs"], history["end_ms"], history["onset_ms"] + minutes * MINUTE
     start = runs[0]["time_ms"]
     records = [Record(*(math.inf if it == -1 else it for it in row)) for row in history["records"]]
@@ -214,6 +223,7 @@ def main(program):
     first = int(os.environ.get("FENCEPOST_SEED", "1"))
     seeds = [*range(first, first + int(os.environ.get("HISTORIES", "8"))), *range(len(EVENTS) - 3, len(EVENTS))]
     seeds.append(134759795)  # a complete listing lacks the group of an offline coordinator
+    seeds.append(321816872)  # a user who cannot see __consumer_offsets sees too few replicas elsewhere
     fixed = [a_stuck_transaction_pages_where_the_user_cannot_ask_its_coordinator,
              targets_and_groups_are_told_apart, the_manual_gives_groups_their_own_thresholds]
     cases.run([(f"FENCEPOST_SEED={it} {EVENTS[it % len(EVENTS)][0]}", functools.partial(judge, it))
