@@ -124,10 +124,12 @@ class ScriptedRun {
     if (has("retriable")) response.error = protocol::ErrorCode::kafka_storage_error;
     if (has("expelled")) response.error = protocol::ErrorCode::unknown_member_id;
     if (has("anew")) response.error = protocol::ErrorCode::member_id_required;
+    if (has("write")) response.partitions[0].error = response.error;
     if (has("other-group")) request.group_id = "other";
     if (has("idempotent")) {
       request.producer_id = has("renewed") ? 2 : 1;
-      request.partitions[0].base_sequence = has("other") ? 1 : 0;
+      request.producer_epoch = has("bumped") ? 1 : 0;
+      request.partitions[0].base_sequence = (has("midway") ? 5 : 0) + (has("other") ? 1 : 0);
     }
     if (has("out-of-range")) response.error = protocol::ErrorCode::offset_out_of_range;
     if (has("fetch")) request.partitions[0].offset = has("behind") ? 6 : 0;
@@ -143,6 +145,7 @@ class ScriptedRun {
     }
     if (has("fetch")) profile_.read_topics.insert(partition_or("in").topic);
     if (has("write")) response.partitions[0].offset = write(entry);
+    if (has("no-response")) entry.response.reset();
   }
 
   void make_share_request(Entry& entry) const {
@@ -372,6 +375,32 @@ TEST_CASE("a reset may be the client's if it outlives the consumer's membership"
     const Diagnosis found = diagnose(ScriptedRun("twice", script).violation());
     CHECK((found.id == "reset-despite-offset") == fits);
     CHECK(found.fits_client_race == fits);
+  }
+}
+
+TEST_CASE("a reordering blames the first batch only if the broker accepted a gap", "[check]") {
+  for (const auto& [writes, has_gap] :
+       {std::pair{"write idempotent refused, write idempotent other", true},
+        {"write idempotent renewed refused, write idempotent refused, write idempotent other",
+         true},
+        {"write idempotent refused, write idempotent other unanswered no-response", true},
+        {"write idempotent refused, write idempotent other unsent no-response gone", false},
+        {"write idempotent midway refused, write idempotent midway other unanswered no-response "
+         "gone",
+         false},
+        {"write idempotent bumped refused, write idempotent bumped other unanswered no-response "
+         "gone",
+         false},
+        {"write idempotent refused, write idempotent other bumped", false},
+        {"write idempotent refused, write idempotent other refused", false},
+        {"write idempotent refused retriable, write idempotent, write idempotent other", false},
+        {"write idempotent txn gone, write idempotent txn other gone, end abort", false},
+        {"write refused, write other", false}}) {
+    CAPTURE(writes);
+    const std::string script = "fetch, " + std::string(writes) + ", A2 fetch, write";
+    const Diagnosis found = diagnose(ScriptedRun("reordered", script).violation());
+    CHECK(found.id == "reordered");
+    CHECK((found.text.find("first delivery to each partition") != std::string::npos) == has_gap);
   }
 }
 

@@ -150,6 +150,15 @@ Cause rules::offset_off_by_one(const Journey& it) {
 
 Cause rules::reordered(const Journey& it) {
   if (it.symptom != Symptom::reordered) return std::nullopt;
+  for (const Handoff& write : it.handoffs)
+    if (const SharedEntry later = batch_past_refusal(it, write))
+      return Explanation{
+          fmt::format("The record was refused before its partition of {} knew the producer, so the "
+                      "broker stored a later batch despite the gap in the sequence. Wait for the "
+                      "first delivery to each partition before sending more records to it. In "
+                      "librdkafka, enable.gapless.guarantee=true protects only the later batches.",
+                      write.target),
+          {later}};
   const auto failed = std::ranges::find_if_not(it.handoffs, &Handoff::took_effect);
   if (failed == it.handoffs.end()) return std::nullopt;
   const bool lacks_sequence = !failed->is_call() && !failed->entry->request.producer_id;

@@ -77,15 +77,21 @@ const PartitionSummary* part_for(const TopicPartition& partition, const MessageS
 // Whether the entry stored a later batch of the same producer, in the partition of a write.
 bool stores_later_batch(const Entry& entry, const Handoff& write) {
   const auto& own = write.entry->request;
-  if (!entry.is(ApiKey::produce) || !entry.response || own.producer_id.value_or(-1) < 0 ||
+  if (!entry.is(ApiKey::produce) || own.producer_id.value_or(-1) < 0 ||
       entry.request.producer_id != own.producer_id ||
       entry.request.producer_epoch != own.producer_epoch)
     return false;
   const PartitionSummary* first = part_for(write.record.partition, own);
   const PartitionSummary* later = part_for(write.record.partition, entry.request);
+  if (first == nullptr || later == nullptr || later->base_sequence <= first->base_sequence)
+    return false;
+  // A program that exits at the refusal gets no response. If the refused batch was the producer's
+  // first, the partition had no sequence to check the later one against.
+  if (!entry.response)
+    return entry.delivery == Delivery::unanswered && first->base_sequence == 0 &&
+           own.producer_epoch == 0;
   const PartitionSummary* result = part_for(write.record.partition, *entry.response);
-  return first != nullptr && later != nullptr && later->base_sequence > first->base_sequence &&
-         result != nullptr && result->error == protocol::ErrorCode::none;
+  return result != nullptr && result->error == protocol::ErrorCode::none;
 }
 
 // For a record that was fetched and passed, and never seen to leave the program.
@@ -150,6 +156,16 @@ bool may_have_left_a_queue(const Journey& it) {
 
 }  // namespace
 
+SharedEntry batch_past_refusal(const Journey& it, const Handoff& write) {
+  if (write.is_call() || write.fate != Fate::refused) return nullptr;
+  const auto retry = std::ranges::find_if(it.handoffs, [&](const Handoff& other) {
+    return other.entry->process == write.entry->process && other.target == write.target &&
+           other.entry->at > write.entry->at;
+  });
+  return it.find(write.entry, retry == it.handoffs.end() ? nullptr : retry->entry,
+                 [&](const Entry& entry) { return stores_later_batch(entry, write); });
+}
+
 Cause rules::set_aside(const Journey& it) {
   // A program that goes on retrying has only reported the failure there.
   if (!it.handoffs.empty() && it.handoffs.back().is_call() && !it.handoffs.back().took_effect())
@@ -177,12 +193,9 @@ Cause rules::unreplicated_write(const Journey& it) {
 
 Cause rules::batch_overtaken(const Journey& it) {
   const Handoff* failure = final_failure(it);
-  if (failure == nullptr || failure->is_call() || failure->fate != Fate::refused ||
-      !is_retriable(failure->entry->response->error))
+  const SharedEntry later = failure == nullptr ? nullptr : batch_past_refusal(it, *failure);
+  if (!later || !later->response || !is_retriable(failure->entry->response->error))
     return std::nullopt;
-  const SharedEntry later = it.find(
-      failure->entry, {}, [&](const Entry& entry) { return stores_later_batch(entry, *failure); });
-  if (!later) return std::nullopt;
   return Explanation{
       "The producer's first batch for the partition got a retriable error while a later one was in "
       "flight. Kafka accepts any sequence from a producer that the partition does not know, so it "

@@ -21,6 +21,10 @@ struct Repetition {
 };
 Repetition repetition_in(const Journey& it);
 
+// A later batch of the same producer that the broker stored after it had refused this write, and
+// before any retry. Only a partition that does not know the producer accepts such a gap.
+SharedEntry batch_past_refusal(const Journey& it, const Handoff& write);
+
 namespace rules {
 
 // input_rules.cc
