@@ -19,11 +19,12 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from command import FENCEPOST, HERE, check, relay, run
+from command import CHECK, FENCEPOST, HERE, check, relay, run
 
 EXAMPLES = HERE / "../../tools/check/examples"
 FETCH = "import sys, urllib.request as r; print(r.build_opener(r.ProxyHandler({})).open(sys.argv[1]).read().decode())"
 HTTP_GET = shlex.join([sys.executable, "-c", FETCH])
+ORDERLY = "gapless first-alone small-batches"  # with these traits, service.py keeps its order even if every write is split
 
 
 def app(name, *arguments):
@@ -63,6 +64,27 @@ def payment_api():
 
 def service(traits, options, code):
     return report_of(f"--compare at-least-once --keep-going {options}", app("service", *traits.split()), code)
+
+
+def blames_first_batch(trial):
+    return trial["cause"]["id"] == "reordered" and "first delivery to each partition" in trial["cause"]["text"]
+
+
+def gapless_service(options):
+    """Must pass --ordered, unless the history shows that a new producer's write was split and its first batch refused."""
+    command = [*CHECK, "--json", "--compare=at-least-once", "--keep-going", "--ordered", *shlex.split(options)]
+    done = subprocess.run([*command, "--", *app("service", "gapless")], capture_output=True, text=True, check=False)
+    report = json.loads(done.stdout)
+    failed = [it for it in report["trials"] if it["status"] == "violation"]
+    assert done.returncode == int(bool(failed)) and all(map(blames_first_batch, failed)), report
+    assert all(it["kind"] == "reordered" for trial in failed for it in trial["findings"]), report
+    return report
+
+
+def one_key_input():
+    with tempfile.NamedTemporaryFile("w", dir=".", suffix=".jsonl", delete=False) as records:
+        records.write("".join(f'{{"key": "k", "value": {100001 + it}}}\n' for it in range(80)))
+    return records.name
 
 
 def api_service(traits, options, code, view=""):
@@ -365,9 +387,9 @@ def long_outbox_behind_lock():
 
 
 def long_correct_services():
-    # Without `gapless`, the relay can really reorder records whenever a write is split into two batches.
     quick = "--quick --hold 12s"
-    for report in service("", quick, 0), service("gapless", f"{quick} --ordered", 0), api_service("", f"{quick} --burst 100", 0):
+    ordered = service(ORDERLY, f"{quick} --ordered", 0), gapless_service(quick)
+    for report in service("", quick, 0), *ordered, api_service("", f"{quick} --burst 100", 0):
         for trial in (it for it in report["trials"] if it["name"].startswith("busy+")):
             assert trial["status"] == "passed" or "lower --jobs" in trial["missed"]["advice"], trial
     service("", "--only fail-leader:before:Produce", 0)
@@ -375,7 +397,8 @@ def long_correct_services():
 
 def long_order_behind_poisoned_record():
     only = "--only burst+poison=UNKNOWN_SERVER_ERROR:before:Produce+restart"
-    assert causes(service("", only, 0)) == causes(service("gapless", f"--ordered {only}", 0)) == ["passed"]
+    assert causes(service("", only, 0)) == causes(service(ORDERLY, f"--ordered {only}", 0)) == ["passed"]
+    assert causes(gapless_service(only))[-1] in ("passed", "reordered")
     # The report also has the shorter trials with which the check narrows the failure down, and some of those pass.
     *shorter, selected = causes(service("late-reports", f"--ordered {only}", 1))
     assert selected == "reordered" and set(shorter) <= {"reordered", "passed"}, (shorter, selected)
@@ -514,10 +537,16 @@ def long_duplicates_by_client_defect():
 
 def long_order_after_refused_batch():
     """With several keys, the client's threads decide whose batch is refused, and that key may have no later record."""
-    Path("one-key.jsonl").write_text("".join(f'{{"key": "k", "value": {100001 + it}}}\n' for it in range(80)))
-    options = "--records one-key.jsonl --ordered --only error=UNKNOWN_SERVER_ERROR:before:Produce"
+    options = f"--records {one_key_input()} --ordered --only error=UNKNOWN_SERVER_ERROR:before:Produce"
     assert "enable.gapless.guarantee" in service("late-reports", options, 1)["trials"][0]["cause"]["text"]
     assert causes(service("late-reports gapless", options, 0)) == ["passed"]
+
+
+def long_order_after_refused_first_batch():
+    """The program exits at each refusal, so the poisoned record is then in the first batch of a new producer."""
+    options = f"--records {one_key_input()} --ordered --hold 12s --only poison=UNKNOWN_SERVER_ERROR:before:Produce+join"
+    assert blames_first_batch(service("gapless small-batches", options, 1)["trials"][-1])
+    assert causes(service(ORDERLY, options, 0)) == ["passed"]
 
 
 def long_normalize():

@@ -5,6 +5,7 @@ It posts each record to the dependency `api` if there is one, and else copies it
 
 chain           passes records through topic `mid`
 filter          leaves out the values that 7 divides
+first-alone     waits for the delivery of its first record for each partition
 gapless         lets the producer stop at the first batch that fails
 inbox           posts a record to /inbox after a failed call
 late-body       sends the body of a call 5 ms after its headers
@@ -13,6 +14,7 @@ retry, parked   moves a record to that topic after a failed call; it reads `retr
 schema          only looks up a schema in `api`, once, and copies records to `out`
 slow            takes half a second for a record
 slow-calls      waits 0.1 seconds after each call
+small-batches   puts at most two records into a batch
 spool           keeps each batch in a folder, commits it, and only then makes its calls
 steps           makes five calls for a record, each with Expect: 100-continue
 
@@ -52,6 +54,7 @@ TRAITS = set(sys.argv[1:])
 CLUSTER = {"bootstrap.servers": os.environ["BOOTSTRAP_SERVERS"]}
 STOPPING = threading.Event()
 HAS_SCHEMA = threading.Event()
+KNOWN_TO_BROKER = set()
 SPOOL = Path(os.environ["FENCEPOST_SHARED"])
 
 
@@ -122,7 +125,11 @@ def send(producer, records):
         failures.clear()
         for it in records:
             if target := handle(it):
-                producer.produce(target, it.value(), it.key(), on_delivery=lambda error, _: error and fail(error))
+                partition = it.partition() if "first-alone" in TRAITS else -1
+                producer.produce(target, it.value(), it.key(), partition, on_delivery=lambda error, _: error and fail(error))
+                if "first-alone" in TRAITS and (target, partition) not in KNOWN_TO_BROKER:
+                    producer.flush()
+                    KNOWN_TO_BROKER.add((target, partition))
         if "late-reports" in TRAITS:
             time.sleep(3)
         while producer.flush(3) and "impatient" not in TRAITS and not quits_early():
@@ -168,6 +175,7 @@ def drain_spool():
 def serve(topic):
     delivery = {"acks": 1} if "acks=1" in TRAITS else {"enable.idempotence": "gives-up" not in TRAITS}
     delivery |= {"batch.num.messages": 1} if "late-reports" in TRAITS else {}
+    delivery |= {"batch.num.messages": 2} if "small-batches" in TRAITS else {}
     delivery |= {"enable.gapless.guarantee": True} if "gapless" in TRAITS else {}
     producer = Producer(CLUSTER | delivery)
     settings = {"group.id": topic, "enable.auto.commit": False, "auto.offset.reset": "earliest", "heartbeat.interval.ms": 500}
