@@ -535,6 +535,14 @@ def long_duplicates_by_client_defect():
         assert (trial["status"], trial["cause"]["id"], trial["findings"][0]["kind"]) == (status, "reset-despite-offset", "duplicated"), trial
 
 
+def long_duplicates_by_client_defect_in_partial_trial():
+    """The program sends no OffsetCommit, so neither the failed run nor its repetition reaches the second fault."""
+    only = "--only freeze:after:OffsetFetch+kill:before:OffsetCommit"
+    for file, status in (Path("once-in-part").absolute(), "client_defect"), ("", "violation"):
+        report = report_of(only, app("quirks", f"late-reset={file}"), int(status == "violation"))
+        assert statuses(report)["freeze:after:OffsetFetch+kill:before:OffsetCommit"] == status, report
+
+
 def long_order_after_refused_batch():
     """With several keys, the client's threads decide whose batch is refused, and that key may have no later record."""
     options = f"--records {one_key_input()} --ordered --only error=UNKNOWN_SERVER_ERROR:before:Produce"

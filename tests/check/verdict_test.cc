@@ -98,6 +98,20 @@ TEST_CASE("a check passes only on evidence, and with no trial open", "[check]") 
   CHECK(judge_check({}, false) == inconclusive);
 }
 
+TEST_CASE("a run gets as far as another only if it shows each of its postconditions", "[check]") {
+  const auto includes = [](std::vector<std::string> own, std::vector<std::string> others) {
+    Reach reach;
+    Reach other;
+    reach.shown = std::move(own);
+    other.shown = std::move(others);
+    return reach.includes(other);
+  };
+  CHECK(includes({"zombie-resumed"}, {"zombie-resumed"}));
+  CHECK(includes({"no-committed-offsets", "zombie-resumed"}, {"zombie-resumed"}));
+  CHECK_FALSE(includes({"no-committed-offsets"}, {"zombie-resumed"}));
+  CHECK_FALSE(includes({"zombie-resumed"}, {"zombie-resumed", "zombie-resumed"}));
+}
+
 TEST_CASE("a known defect needs both the client's name and its requests", "[check]") {
   const Duration quiet = std::chrono::seconds(6);
   const Options options;

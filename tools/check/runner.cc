@@ -27,6 +27,13 @@ std::string run_folder_name(int number, std::string name) {
   return fmt::format("{:03}-{}", number, name.substr(0, 32));
 }
 
+// The failed run may itself have missed a postcondition. A repetition need not get further than it.
+bool does_not_recur(const TrialResult& failure, const TrialResult& repetition) {
+  return repetition.status == Status::passed ||
+         (repetition.status == Status::not_reached && repetition.reason.empty() &&
+          repetition.findings.empty() && repetition.reach.includes(failure.reach));
+}
+
 Result<void> save_run(const RunSetup& setup, const Run& run) {
   std::string lines;
   for (const SharedEntry& entry : run.history) lines += entry_line(*entry) + '\n';
@@ -247,7 +254,7 @@ TrialResult Runner::trial(const Faults& faults, const Knowledge& known,
       result = std::move(sooner);
   // The client's rewind needs a race, so a rewind that repeats counts as the program's own.
   if (result.diagnosis.fits_client_race && known.profile.uses_librdkafka && !options_.is_strict &&
-      attempt_trial(faults, known, 1, stop).status == Status::passed)
+      does_not_recur(result, attempt_trial(faults, known, 1, stop)))
     result.status = Status::client_defect;
   return result;
 }

@@ -138,6 +138,12 @@ std::string_view name_of(HoldEnd end) {
   return names.at(static_cast<std::size_t>(end));
 }
 
+bool Reach::includes(const Reach& other) const {
+  return std::ranges::all_of(other.shown, [&](const std::string& name) {
+    return std::ranges::count(shown, name) >= std::ranges::count(other.shown, name);
+  });
+}
+
 Reach judge_reach(const Evidence& run, const Faults& faults) {
   Reach reach;
   std::optional<Scene> next = Scene::from(run, 0);

@@ -33,6 +33,8 @@ struct Reach {
   Faults idle;  // those that put no record at risk, such as the restart of an idle program
 
   [[nodiscard]] bool is_complete() const { return missed.empty(); }
+  // Whether it shows every postcondition that the other shows, and as often.
+  [[nodiscard]] bool includes(const Reach& other) const;
 };
 
 Reach judge_reach(const Evidence& run, const Faults& faults);
