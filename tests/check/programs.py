@@ -536,11 +536,11 @@ def long_duplicates_by_client_defect():
 
 
 def long_duplicates_by_client_defect_in_partial_trial():
-    """The program sends no OffsetCommit, so neither the failed run nor its repetition reaches the second fault."""
-    only = "--only freeze:after:OffsetFetch+kill:before:OffsetCommit"
+    """The program sends no DeleteRecords, so neither the failed run nor its repetition reaches the second fault."""
+    only = "--only freeze:after:OffsetFetch+kill:before:DeleteRecords"
     for file, status in (Path("once-in-part").absolute(), "client_defect"), ("", "violation"):
         report = report_of(only, app("quirks", f"late-reset={file}"), int(status == "violation"))
-        assert statuses(report)["freeze:after:OffsetFetch+kill:before:OffsetCommit"] == status, report
+        assert statuses(report)["freeze:after:OffsetFetch+kill:before:DeleteRecords"] == status, report
 
 
 def long_order_after_refused_batch():
