@@ -131,6 +131,9 @@ def holds(name: str, case: Case, options: list[str]) -> bool:
     # A trial that was selected by name must reach its fault.
     missed = [it["name"] for it in report["trials"] if it["status"] == "not_reached" and f"--only={it['name']}" in options]
     outcome += "".join(f", but {it} was not reached" for it in missed)
+    # Each process has a log. A few exits at a poisoned record show all that its trial can show.
+    looping = [it.name for it in Path(report["logs"]).glob("*-poison-*") if len(list(it.glob("[AB]*.log"))) > 30]
+    outcome += "".join(f", but {it} kept the program in a crash loop" for it in looping)
     is_expected = outcome in case.expected.split(" or ")
     print("ok  " if is_expected else "FAIL", f"{name}: {outcome} in {report['duration_ms'] // 1000} s")
     print(f"     {report['summary']}", *[f"({it['name']})" for it in failed[:1]], flush=True)

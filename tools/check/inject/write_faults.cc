@@ -156,7 +156,10 @@ bool acts::poison_record(Strike& it) {
 
 void finish_poison(Testbed& bed, Obstruction& poison) {
   Supervisor& supervisor = bed.supervisor();
-  poison.run(5min, [&] { return !supervisor.is_changing(); });
+  // Two instances that exit at each refusal can take turns, and never be up at the same time.
+  const int exits_max = supervisor.exit_count() + 4;
+  poison.run(5min,
+             [&] { return !supervisor.is_changing() || supervisor.exit_count() >= exits_max; });
   const std::size_t attempts = poison.attempts();
   const Duration end = supervisor.now() + poison_retry_wait + bed.standing().latency();
   poison.run(5min, [&] {
