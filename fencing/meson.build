@@ -26,6 +26,7 @@ fencing_sources = files(
   'health/status.cc',
   'health/status_board.cc',
   'health/upstream_watch.cc',
+  'partition/count_rule.cc',
   'partition/count_search.cc',
   'partition/deployment_watch.cc',
   'partition/downstream_watch.cc',

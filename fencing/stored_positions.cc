@@ -108,8 +108,9 @@ std::string to_offset_metadata(const TopicIds& ids, const CommittedState& state)
                            std::to_string(state.input_partitions);
   const DeploymentStamp& stamp = state.deployment;
   std::string flags;
-  for (const bool it : {state.is_kept_exact, state.is_emptied, state.is_unused,
-                        state.has_position_record && digest.keys == 0, stamp.is_recorded})
+  for (const bool it :
+       {state.is_count_accepted, state.is_kept_exact, state.is_emptied, state.is_unused,
+        state.has_position_record && digest.keys == 0, stamp.is_recorded})
     if (it || !flags.empty()) flags.insert(0, it ? ":1" : ":0");
   if (state.adoption == 0 && stamp.number == 0 && state.awaited_ms == 0 && flags.empty())
     return state.time == PartitionTime() ? text : text + ":" + state.time.text();
@@ -134,7 +135,7 @@ std::optional<CommittedState> parse_committed_state(std::string_view metadata) {
   const auto partitions = parse_number<std::int32_t>(fields[6]);
   if (!keys || !checksum || !flush_number || *flush_number == INT64_MAX || !partitions)
     return std::nullopt;
-  fields.resize(19);
+  fields.resize(20);
   StateDigest digest{*keys, *checksum};
   // Up to release 0.6.0, the digest includes the position record. Before 0.5.0, no flag says so.
   const StateDigest record = with_position_record({});
@@ -153,7 +154,8 @@ std::optional<CommittedState> parse_committed_state(std::string_view metadata) {
       has_record,
       fields[16] == "1",
       fields[17] == "1",
-      fields[18] == "1"};
+      fields[18] == "1",
+      fields[19] == "1"};
 }
 
 std::string PositionCopy::text() const {

@@ -118,12 +118,14 @@ struct CommittedState {
   bool is_unused = false;            // in a Topology: the partition has never folded a record
   bool is_emptied = false;           // it has had state, and has no key now
   bool is_kept_exact = false;  // in a copy: its owner writes a new one whenever it commits more
+  // on_added_partitions=warn has accepted this input, beside keys for another partition count.
+  bool is_count_accepted = false;
   bool operator==(const CommittedState&) const = default;
 };
 
 // "fencepost:INPUT_ID:SNAPSHOTS_ID:KEYS:CHECKSUM:FLUSH:INPUT_PARTITIONS", and ":TIME" if it has
 // one. If any further field is set, ":TIME:FORMAT:ADOPTION:NUMBER:OLDEST:SHAPE:AWAITED" follows,
-// and then ":RECORDED:POSITION_RECORD:UNUSED:EMPTIED:EXACT", up to the last flag that is 1.
+// and then ":RECORDED:POSITION_RECORD:UNUSED:EMPTIED:EXACT:ACCEPTED", up to the last that is 1.
 std::string to_offset_metadata(const TopicIds& ids, const CommittedState& state);
 // Nothing for the metadata of an earlier release or of another program.
 std::optional<CommittedState> parse_committed_state(std::string_view metadata);

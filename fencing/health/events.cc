@@ -25,8 +25,10 @@ std::string remedy_for(EventCause cause) {
       return "";  // it depends on the offsets, so the detail has it
     case EventCause::added_partitions:
       return growth_advice;
-    case EventCause::checksum_mismatch:
     case EventCause::recreated_input:
+      return policy + "; with earliest, records that were copied from the old topic count twice" +
+             adoption_advice;
+    case EventCause::checksum_mismatch:
     case EventCause::recreated_snapshots:
       return policy + adoption_advice;
     default:

@@ -1,44 +1,196 @@
 #include "fencing/partition/count_search.h"
 
+#include <algorithm>
+#include <asio/this_coro.hpp>
+#include <memory>
+#include <set>
+
+#include "client/consumer/offset_lister.h"
+#include "client/network/event.h"
+#include "client/routing/explained.h"
+
 namespace fencepost::fencing {
 
 namespace {
 
-// Nothing if no key can be in a wrong partition.
-std::optional<EarlierCount> count_in(const std::string& metadata, const Uuid& input_id) {
-  const CommittedState state = parse_committed_state(metadata).value_or(CommittedState());
-  const bool is_other_input = is_recreated(parse_offset_metadata(metadata).input, input_id);
-  if (is_other_input && state.digest.keys == 0) return std::nullopt;
-  return EarlierCount{state.input_partitions, is_other_input};
+constexpr Duration leader_patience = std::chrono::seconds(2);
+// In offsets. The copy is on the last record of a flush, and each takeover since has added two.
+constexpr std::int64_t tail_length_min = 16;
+constexpr std::int64_t tail_length_max = 16'384;
+constexpr std::int64_t tail_growth = 32;
+
+// A call cannot be cancelled, so the lookups run in the background, and may outlive the search.
+struct LogListing {
+  client::OffsetLister lister;
+  client::Event done;
+  std::size_t pending = 0;
+  std::map<std::int32_t, Result<InputLog>> logs = {};
+};
+
+// Only a missing ACL ends the search. After any other code, the partition is left unread.
+Error read_error(const std::string& request, protocol::ErrorCode code) {
+  Error error = client::error_of(request, code);
+  if (code != protocol::ErrorCode::topic_authorization_failed) error.kind = ErrorKind::stalled;
+  return error;
+}
+
+client::Task<std::int64_t> list_boundary(client::ClusterClient& cluster, LogListing& listing,
+                                         TopicPartition partition, std::int64_t timestamp) {
+  client::RetryPolicy policy;
+  policy.time_max = policy.missing_max = leader_patience;
+  policy.repeat_failed_calls = false;
+  const client::Attempt<client::FoundStart> attempt = [&](bool fresh_lookup) {
+    return listing.lister.find_start(partition, timestamp, std::nullopt, fresh_lookup);
+  };
+  const Result<client::FoundStart> found =
+      co_await client::run_with_retries(cluster.clock(), policy, cluster.seed(), attempt);
+  if (!found) co_return found.error();
+  if (found->error_code != protocol::ErrorCode::none)
+    co_return read_error("ListOffsets", found->error_code);
+  co_return found->offset;
+}
+
+asio::awaitable<void> list_log(client::ClusterClient& cluster, std::shared_ptr<LogListing> listing,
+                               TopicPartition partition) {
+  const Result<std::int64_t> end =
+      co_await list_boundary(cluster, *listing, partition, client::latest_timestamp);
+  Result<std::int64_t> start = end;
+  if (end && *end > 0)
+    start = co_await list_boundary(cluster, *listing, partition, client::earliest_timestamp);
+  listing->logs.insert_or_assign(partition.partition,
+                                 start ? Result<InputLog>(InputLog{*start, *end}) : start.error());
+  if (--listing->pending == 0) listing->done.set();
+}
+
+Error silent_leader_error() {
+  return {ErrorKind::stalled, "its leader does not respond"};
+}
+
+// Returns the metadata in the last copy from the stream's position to `end`; empty without one.
+client::Task<std::string> read_last_copy(client::PartitionStream& stream, std::int64_t end,
+                                         client::Clock& clock, Duration patience) {
+  std::string text;
+  for (Instant deadline = clock.now() + patience; stream.position() < end;) {
+    const std::int64_t before = stream.position();
+    const Result<client::Fetched> fetched = co_await stream.poll(deadline);
+    if (!fetched) co_return fetched.error();
+    if (fetched->error_code != protocol::ErrorCode::none)
+      co_return read_error("Fetch", fetched->error_code);
+    while (const protocol::Record* record = stream.next())
+      for (const protocol::RecordHeader& header : record->headers)
+        if (header.key == position_header_name && header.value) text = header.value->text();
+    if (stream.position() > before) deadline = clock.now() + patience;
+    if (clock.now() >= deadline) co_return silent_leader_error();
+  }
+  co_return PositionCopy::parse(text).value_or(PositionCopy()).metadata;
 }
 
 }  // namespace
 
-client::Task<EarlierCount> CountSearch::find(client::ClusterClient& cluster, TopicPartition own,
-                                             Uuid input_id, RecoveryOptions reading) {
-  while (listed_ < cluster.partition_count(own.topic)) unread_.insert(listed_++);
-  unread_.erase(own.partition);
-  const std::function<bool()> is_stopping = reading.should_stop;
-  reading.should_stop = [&] { return copy_ || is_stopping(); };
-  reading.bound = RecoveryBound::last_stable_offset;
-  reading.on_record_view = [](const protocol::Record&) {};
-  while (!copy_ && (!unread_.empty() || readers_ > 0)) {
-    if (is_stopping()) co_return Error{ErrorKind::closed, "the takeover was cancelled"};
-    if (unread_.empty()) {
-      co_await cluster.clock().sleep_until(cluster.clock().now() + milliseconds(20));
+CountSearch::CountSearch(client::ClusterClient& cluster, client::Fetcher& fetcher,
+                         const PartitionTaskOptions& options)
+    : cluster_(cluster),
+      fetcher_(fetcher),
+      group_id_(options.owner.group_id),
+      snapshots_(options.owner.snapshots.topic),
+      fetch_wait_(options.fetch_wait),
+      facts_{.input = options.owner.input.topic} {}
+
+Result<void> CountSearch::note_unread(std::int32_t partition, const Error& error) {
+  facts_.unread =
+      to_string(TopicPartition{snapshots_, partition}) + " cannot be read: " + error.text;
+  if (error.kind == ErrorKind::refused) return Error{error.kind, facts_.unread};
+  return {};
+}
+
+client::Task<CountSearch::Logs> CountSearch::list_unread_logs(std::int32_t count) {
+  const asio::any_io_executor executor = co_await asio::this_coro::executor;
+  const auto listing = std::make_shared<LogListing>(
+      client::OffsetLister(cluster_, client::IsolationLevel::read_committed),
+      client::Event(executor));
+  for (TopicPartition partition{snapshots_, 0}; partition.partition < count;
+       ++partition.partition) {
+    if (facts_.copies.contains(partition.partition)) continue;
+    if (!cluster_.known_leader(partition)) {
+      facts_.unread = to_string(partition) + " has no leader";
       continue;
     }
-    const TopicPartition next{own.topic, *unread_.begin()};
-    unread_.erase(next.partition);
-    ++readers_;
-    const Result<Recovery> read = co_await recover_snapshots(cluster, next, reading);
-    --readers_;
-    if (!read && is_stopping()) unread_.insert(next.partition);
-    if (!read || !read->newest_source || copy_) continue;
-    const std::optional<PositionCopy> copy = PositionCopy::parse(read->position_copy);
-    if (copy && count_in(copy->metadata, input_id)) copy_ = copy->metadata;
+    ++listing->pending;
+    listing->logs.emplace(partition.partition, silent_leader_error());
+    fetcher_.run_in_background(list_log(cluster_, listing, partition));
   }
-  co_return count_in(copy_.value_or(""), input_id).value_or(EarlierCount());
+  client::Clock& clock = cluster_.clock();
+  if (listing->pending > 0)
+    co_await client::wait_until(listing->done, clock, clock.now() + leader_patience);
+  Logs logs;
+  for (const auto& [partition, log] : listing->logs) {
+    if (log)
+      logs[partition] = *log;
+    else if (const Result<void> noted = note_unread(partition, log.error()); !noted)
+      co_return noted.error();
+    facts_.is_used |= log && log->end > 0;
+  }
+  co_return logs;
+}
+
+client::Task<void> CountSearch::read_tails(Logs& logs, std::int64_t length) {
+  // All streams begin at once, so that they share their Fetch requests.
+  std::map<std::int32_t, std::unique_ptr<client::PartitionStream>> streams;
+  for (const auto& [partition, log] : logs) {
+    auto& stream = streams[partition] =
+        std::make_unique<client::PartitionStream>(fetcher_, TopicPartition{snapshots_, partition});
+    if (log.end > log.start) stream->seek(std::max(log.start, log.end - length));
+  }
+  std::set<client::Address> silent;
+  for (auto& [partition, stream] : streams) {
+    const InputLog log = logs.at(partition);
+    Result<std::string> copy = std::string();
+    if (silent.contains(stream->leader().address))
+      copy = silent_leader_error();
+    else if (log.end > log.start)
+      copy = co_await read_last_copy(*stream, log.end, cluster_.clock(),
+                                     leader_patience + fetch_wait_);
+    stream->suspend();
+    if (copy && copy->empty() && log.end - length > log.start && length < tail_length_max) continue;
+    logs.erase(partition);
+    if (!copy) {
+      if (const Result<void> noted = note_unread(partition, copy.error()); !noted) co_return noted;
+      silent.insert(stream->leader().address);
+      continue;
+    }
+    facts_.copies[partition] = *copy;
+    // Keys decide.
+    if (parse_committed_state(*copy).value_or(CommittedState()).digest.keys == 0) continue;
+    logs.clear();
+    break;
+  }
+  co_return Result<void>();
+}
+
+client::Task<CountVerdict> CountSearch::judge(Uuid input_id, PartitionCounts counts,
+                                              const GroupProgress& progress) {
+  if (input_id != facts_.input_id) facts_ = {.input = facts_.input, .input_id = input_id};
+  facts_.partitions = counts.input;
+  facts_.offsets.clear();
+  for (const GroupProgress::Partition& partition : progress.partitions)
+    if (partition.state) facts_.offsets.push_back(*partition.state);
+  if (const CountVerdict verdict = judge_count({.offsets = facts_.offsets});
+      verdict.check != CountCheck::unknown)
+    co_return verdict;
+  facts_.unread.clear();
+  Result<Logs> logs = co_await list_unread_logs(counts.snapshots);
+  if (!logs) co_return logs.error();
+  for (std::int64_t length = tail_length_min; !logs->empty(); length *= tail_growth) {
+    const Result<void> read = co_await read_tails(*logs, length);
+    if (!read) co_return read.error();
+  }
+  if (!facts_.unread.empty()) {
+    Result<std::vector<std::string>> offsets =
+        co_await fetch_all_offset_metadata(cluster_, group_id_);
+    if (!offsets) co_return offsets.error();
+    facts_.all_offsets = std::move(*offsets);
+  }
+  co_return judge_count(facts_);
 }
 
 }  // namespace fencepost::fencing

@@ -1,34 +1,43 @@
-// Finds the input's partition count at the last commit in the snapshot topic. A partition without
-// snapshots needs it after a reset or deletion of the group, or it would fold keys that have moved.
+// Gathers the facts for count_rule.h, from the last records of all snapshot partitions. It must run
+// before this instance's first takeover, whose write would make a new topic look used.
 #pragma once
 
-#include <optional>
-#include <set>
+#include <map>
 #include <string>
 
-#include "fencing/recover_snapshots.h"
+#include "fencing/partition/count_rule.h"
+#include "fencing/partition/group_progress.h"
+#include "fencing/task_options.h"
+#include "fencing/topic_check.h"
 
 namespace fencepost::fencing {
 
-struct EarlierCount {
-  std::int32_t partitions = 0;  // 0 if unknown
-  bool is_of_other_input = false;
-};
-
-// All takeovers of a Processor share one search, so that it reads each partition at most once.
 class CountSearch {
  public:
-  // Reads the partitions beside `own` until one has snapshots with a copy of the offset, and
-  // returns the count in that. It leaves out partitions that it cannot read, and those without keys
-  // whose copy is for another input. Error: closed, by reading.should_stop, which must be set.
-  client::Task<EarlierCount> find(client::ClusterClient& cluster, TopicPartition own, Uuid input_id,
-                                  RecoveryOptions reading);
+  // The cluster client and the fetcher must outlive it.
+  CountSearch(client::ClusterClient& cluster, client::Fetcher& fetcher,
+              const PartitionTaskOptions& options);
+
+  // Reads no snapshots if `progress` decides. It does not wait for a partition without a leader,
+  // and waits about 2 s for a silent one. A further call for the same input reads only the
+  // partitions that are left. Errors: refused for a missing ACL; those of an OffsetFetch.
+  client::Task<CountVerdict> judge(Uuid input_id, PartitionCounts counts,
+                                   const GroupProgress& progress);
 
  private:
-  std::int32_t listed_ = 0;  // how many partitions have been added to unread_
-  std::set<std::int32_t> unread_;
-  int readers_ = 0;
-  std::optional<std::string> copy_;  // the metadata of the first copy that counts
+  using Logs = std::map<std::int32_t, InputLog>;  // by snapshot partition
+
+  Result<void> note_unread(std::int32_t partition, const Error& error);
+  client::Task<Logs> list_unread_logs(std::int32_t count);
+  // Removes from `logs` the partitions in which a longer tail would not help.
+  client::Task<void> read_tails(Logs& logs, std::int64_t length);
+
+  client::ClusterClient& cluster_;
+  client::Fetcher& fetcher_;
+  std::string group_id_;
+  std::string snapshots_;
+  Duration fetch_wait_;
+  CountFacts facts_;
 };
 
 }  // namespace fencepost::fencing

@@ -87,6 +87,7 @@ CommittedState FlushBuilder::add_state(Checkpoint& checkpoint, ByteArena& arena,
       .has_position_record = state_.has_position_record,
       .is_unused = state_.is_unused && !steps_.has_call(),
       .is_emptied = !has_keys && (state_.had_keys || !records.empty()),
+      .is_count_accepted = services_.topics.is_count_accepted(),
   };
   std::string copy;
   if (need != CopyNeed::none) {

@@ -9,7 +9,7 @@ void FlushSchedule::begin(const TakenOver& taken, Instant now) {
       parse_committed_state(taken.offset_metadata).value_or(CommittedState());
   last_ = {input_.position(), now, stored.input_partitions, false, taken.position.offset,
            stored.awaited_ms};
-  is_requested_ = taken.verdict.needs_commit || steps_.has_work();
+  is_requested_ = taken.verdict.needs_commit || steps_.has_work() || topics_.needs_commit(stored);
 }
 
 Instant FlushSchedule::flush_time() const {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "client/group/offset_reader.h"
+#include "client/routing/explained.h"
 
 namespace fencepost::fencing {
 
@@ -70,6 +71,24 @@ client::Task<GroupProgress> fetch_group_progress(client::ClusterClient& cluster,
       progress.partitions.back().state = parse_committed_state(it.metadata);
   }
   co_return progress;
+}
+
+client::Task<std::vector<std::string>> fetch_all_offset_metadata(client::ClusterClient& cluster,
+                                                                 std::string group_id) {
+  constexpr int last_version_for_one_group = 7;
+  protocol::OffsetFetchRequest request;
+  request.group_id = group_id;
+  request.topics.reset();
+  const Result<protocol::OffsetFetchResponse> response = co_await cluster.call_coordinator(
+      client::CoordinatorType::group, group_id, std::move(request),
+      {.version_max = last_version_for_one_group});
+  if (!response) co_return response.error();
+  if (response->error_code != protocol::ErrorCode::none)
+    co_return client::error_of("OffsetFetch of group " + group_id, response->error_code);
+  std::vector<std::string> metadata;
+  for (const client::FetchedOffset& offset : client::fetched_offsets(*response))
+    metadata.push_back(offset.metadata);
+  co_return metadata;
 }
 
 }  // namespace fencepost::fencing

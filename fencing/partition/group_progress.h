@@ -47,4 +47,8 @@ client::Task<GroupProgress> fetch_group_progress(client::ClusterClient& cluster,
                                                  std::string group_id, std::string input,
                                                  ProgressReading wanted = {});
 
+// The metadata of the group's offsets on all topics that this user may describe. Errors: as above.
+client::Task<std::vector<std::string>> fetch_all_offset_metadata(client::ClusterClient& cluster,
+                                                                 std::string group_id);
+
 }  // namespace fencepost::fencing

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "fencing/partition/count_rule.h"
 #include "fencing/steps/bad_steps.h"
 #include "fencing/takeover.h"
 #include "protocol/base/terminal_text.h"
@@ -181,7 +182,7 @@ client::Task<std::optional<TakenOver>> PartitionRecovery::attempt(StateStore& st
   for (const auto& [key, value] : taken->recovery.snapshots)
     state_.table.restore({.key = SharedBytes::copy_of(key), .value = value});
   Result<void> checked = check_deployment(*taken);
-  if (checked) checked = co_await check_partitions(*taken);
+  if (checked) checked = check_partitions(*taken);
   if (!checked) co_return checked.error();
   Result<void> adopted;
   const std::function<void()> read_values = [&] { adopted = adopt_headerless(*taken); };
@@ -210,59 +211,31 @@ Result<void> PartitionRecovery::check_deployment(const TakenOver& taken) const {
   return {};
 }
 
-// The count is 0 if the snapshots do not tell, or if the group's offsets do.
-client::Task<EarlierCount> PartitionRecovery::find_earlier_count(const TakenOver& taken) {
-  const TakeoverVerdict& verdict = taken.verdict;
-  // The offsets of release 0.6.0 do not say that a partition has had keys.
-  const bool is_emptied = has_read_key_ && verdict.witness && verdict.witness->digest.keys == 0 &&
-                          !verdict.witness->is_emptied;
-  // Keys stay in their partitions when the state gets another input. If this partition has none,
-  // it may still get those of the others.
-  const bool is_moved = taken.is_input_recreated;
-  const bool has_own_count =
-      taken.recovery.newest_source && (!is_moved || state_.table.digest().keys > 0);
-  if (has_own_count)
-    co_return verdict.witness && (verdict.uses_copy || is_emptied || is_moved)
-        ? EarlierCount{verdict.witness->input_partitions, is_moved}
-        : EarlierCount();
-  if ((services_.topics.has_read_count() && !is_moved) ||
-      options_.owner.safety.on_added_partitions != AddedPartitions::refuse)
-    co_return EarlierCount();
-  RecoveryOptions reading;
-  reading.stall_timeout = diagnosis_time;
-  reading.fetch_bytes_max =
-      std::min(options_.fetcher.partition_bytes_max, options_.fetcher.response_bytes_max);
-  reading.should_stop = is_stopping_;
-  co_return co_await services_.earlier_count.find(services_.cluster, options_.owner.snapshots,
-                                                  taken.topic_ids.input, reading);
-}
-
-// The TopicWatch finds the earlier count in the group's offsets, unless they were reset or deleted.
-// A topology finds it in its record.
-client::Task<void> PartitionRecovery::check_partitions(const TakenOver& taken) {
+// The TopicWatch has checked the count, but it may have relied on an outdated offset, or have been
+// unable to read this partition. A topology finds the earlier count in its record.
+Result<void> PartitionRecovery::check_partitions(const TakenOver& taken) {
   const PartitionOwnerOptions& owner = options_.owner;
-  if (options_.deployment) co_return Result<void>();
-  const Result<EarlierCount> before = co_await find_earlier_count(taken);
-  if (!before) co_return before.error();
+  const std::optional<CommittedState>& witness = taken.verdict.witness;
+  if (options_.deployment || !witness || !taken.recovery.newest_source) return {};
+  // The offsets of release 0.6.0 do not say that a partition has had keys.
+  const bool is_emptied = has_read_key_ && witness->digest.keys == 0 && !witness->is_emptied;
+  const bool is_moved = taken.is_input_recreated;
+  if (is_moved ? state_.table.digest().keys == 0 : !taken.verdict.uses_copy && !is_emptied)
+    return {};
   // The TopicWatch has no count yet if its lookup has failed.
   std::int32_t count = services_.topics.input_partitions();
   // Only another topic can have fewer partitions; otherwise the metadata is stale.
-  if (count == 0 || before->is_of_other_input)
-    count = services_.cluster.partition_count(owner.input.topic);
-  const bool has_shrunk = before->is_of_other_input && count > 0 && count < before->partitions;
-  if (before->partitions == 0 || (before->partitions >= count && !has_shrunk))
-    co_return Result<void>();
+  if (count == 0 || is_moved) count = services_.cluster.partition_count(owner.input.topic);
+  const std::int32_t before = witness->input_partitions;
+  if (before == 0 || count == 0 || before == count || (before > count && !is_moved)) return {};
   ProcessorEvent event{EventCause::added_partitions,
-                       "topic " + owner.input.topic + " has " + std::to_string(count) +
-                           " partitions, and the state was committed for " +
-                           std::to_string(before->partitions) +
-                           ", so keys move away from their state"};
+                       describe_moved_keys(owner.input.topic, count, before)};
   if (owner.safety.on_added_partitions == AddedPartitions::warn) {
     reporter_.warn(event);
-    co_return Result<void>();
+    return {};
   }
   event.action = EventAction::refused;
-  co_return owner.recovery.fail(ErrorKind::refused, event);
+  return owner.recovery.fail(ErrorKind::refused, event);
 }
 
 Result<void> PartitionRecovery::adopt_headerless(const TakenOver& taken) {

@@ -7,7 +7,6 @@
 #include <optional>
 #include <string>
 
-#include "fencing/partition/count_search.h"
 #include "fencing/partition/partition_job.h"
 #include "fencing/partition/state_store.h"
 
@@ -45,8 +44,7 @@ class PartitionRecovery {
   void report(const TakenOver& taken);
   Result<void> adopt_headerless(const TakenOver& taken);
   [[nodiscard]] Result<void> check_deployment(const TakenOver& taken) const;
-  client::Task<void> check_partitions(const TakenOver& taken);
-  client::Task<EarlierCount> find_earlier_count(const TakenOver& taken);
+  Result<void> check_partitions(const TakenOver& taken);
 
   PartitionTaskOptions& options_;
   TaskServices& services_;

@@ -276,7 +276,9 @@ asio::awaitable<void> PartitionTask::fold_ahead() {
 bool PartitionTask::is_topic_recreated() const {
   const client::ClusterClient& cluster = services_->cluster;
   const TopicIds& ids = state_->topic_ids;
+  // The takeover may have found a newer input than the one whose partition count was checked.
   return is_recreated(ids.input, cluster.topic_id(options_.owner.input.topic)) ||
+         is_recreated(ids.input, services_->topics.input_id()) ||
          is_recreated(ids.snapshots, cluster.topic_id(options_.owner.snapshots.topic));
 }
 

@@ -6,7 +6,6 @@
 
 #include "client/consumer/fetcher.h"
 #include "fencing/health/partition_reporter.h"
-#include "fencing/partition/count_search.h"
 #include "fencing/partition/deployment_watch.h"
 #include "fencing/partition/downstream_watch.h"
 #include "fencing/partition/topic_watch.h"
@@ -27,7 +26,7 @@ struct TaskServices : ReportServices {
         cluster(used_cluster),
         fetcher(executor, used_cluster, fetcher_options(options)),
         refetcher(executor, used_cluster, fetcher_options(options)),
-        topics(executor, used_cluster, options.owner, options.log, options.on_event),
+        topics(executor, used_cluster, refetcher, options),
         downstream(used_cluster, fetcher, options),
         deployment(used_cluster, fetcher, options),
         counters(used_counters),
@@ -55,9 +54,8 @@ struct TaskServices : ReportServices {
 
   client::ClusterClient& cluster;
   client::Fetcher fetcher;
-  client::Fetcher refetcher;  // for waiting records that were left in the log
+  client::Fetcher refetcher;  // for waiting records that were left in the log, and the CountSearch
   TopicWatch topics;
-  CountSearch earlier_count;
   DownstreamWatch downstream;
   DeploymentWatch deployment;
   ProcessorCounters& counters;

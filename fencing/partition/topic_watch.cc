@@ -45,15 +45,16 @@ client::Task<protocol::ErrorCode> count_output_partitions(client::ClusterClient&
 }  // namespace
 
 TopicWatch::TopicWatch(const asio::any_io_executor& executor, client::ClusterClient& cluster,
-                       const PartitionOwnerOptions& owner, LogCallback log, EventCallback on_event)
+                       client::Fetcher& fetcher, const PartitionTaskOptions& options)
     : cluster_(cluster),
-      group_id_(owner.group_id),
-      input_(owner.input.topic),
-      snapshots_(owner.snapshots.topic),
-      on_added_partitions_(owner.safety.on_added_partitions),
-      log_(std::move(log)),
-      on_event_(std::move(on_event)),
-      idle_(executor) {
+      group_id_(options.owner.group_id),
+      input_(options.owner.input.topic),
+      snapshots_(options.owner.snapshots.topic),
+      on_added_partitions_(options.owner.safety.on_added_partitions),
+      log_(options.log),
+      on_event_(options.on_event),
+      idle_(executor),
+      count_search_(cluster, fetcher, options) {
   idle_.set();
 }
 
@@ -61,6 +62,7 @@ void TopicWatch::watch_deployment(const Deployment& deployment, bool is_first_st
   if (const auto found = deployment.input_partitions.find(input_);
       found != deployment.input_partitions.end())
     checked_partitions_ = found->second;
+  is_in_topology_ = true;
   grows_snapshots_ = is_first_stage;
 }
 
@@ -136,26 +138,55 @@ client::Task<PartitionCounts> TopicWatch::look_up() {
   const Result<void> checked = co_await check_stage_topics();
   if (!checked) co_return checked.error();
   const Uuid id = cluster_.topic_id(input_);
-  std::int32_t before = is_recreated(input_id_, id) ? counts->input : input_partitions_;
-  if (is_recreated(input_id_, id)) checked_partitions_ = before;
-  input_id_ = id;
+  const bool is_replaced = is_recreated(input_id_, id);
+  if (is_replaced) checked_partitions_ = counts->input;
+  std::int32_t before = is_replaced ? counts->input : input_partitions_;
   if (before == 0 && grows_snapshots_) before = checked_partitions_;
   // A new partition has no offset, so the others decide.
-  if (before == 0) {
+  if (before == 0 || is_replaced) {
     const Result<GroupProgress> progress =
         co_await fetch_group_progress(cluster_, group_id_, input_);
     if (!progress) co_return progress.error();
-    has_read_count_ = progress->input_partitions() > 0;
-    before = std::max(progress->input_partitions(), checked_partitions_);
+    if (before == 0) before = std::max(progress->input_partitions(), checked_partitions_);
+    // The start of a topology has compared the count with its record.
+    Result<void> fits;
+    if (is_replaced || !is_in_topology_) fits = co_await check_count(id, *counts, *progress);
+    if (!fits) co_return fits.error();
   }
   if (before > 0 && counts->input > before) {
     const Result<void> handled = co_await handle_growth(*counts, before);
     if (!handled) co_return handled.error();
   }
+  input_id_ = id;
   // Stale metadata may have fewer.
   input_partitions_ = std::max(before, counts->input);
   if (!expiry_ms_) co_await read_expiry();
   co_return counts;
+}
+
+client::Task<void> TopicWatch::check_count(const Uuid& input_id, PartitionCounts counts,
+                                           const GroupProgress& progress) {
+  const Result<CountVerdict> verdict = co_await count_search_.judge(input_id, counts, progress);
+  if (!verdict) co_return verdict.error();
+  count_check_ = verdict->check;
+  if (count_check_ != CountCheck::moves_keys && count_check_ != CountCheck::unknown)
+    co_return Result<void>();
+  ProcessorEvent event{EventCause::added_partitions, verdict->reason};
+  if (on_added_partitions_ == AddedPartitions::warn) {
+    count_check_ = count_check_ == CountCheck::unknown ? CountCheck::assumed : CountCheck::accepted;
+    log_(LogLevel::warning, to_string(event));
+    on_event_(event);
+    co_return Result<void>();
+  }
+  if (count_check_ == CountCheck::unknown)
+    co_return Error{ErrorKind::stalled,
+                    verdict->reason +
+                        "; nothing is folded until that is known. If the input has as many "
+                        "partitions as before, you can run once with the policy "
+                        "on_added_partitions set to warn instead"};
+  event.action = EventAction::refused;
+  refusal_ = event;
+  co_return Error{ErrorKind::refused, to_string(event)};
 }
 
 client::Task<void> TopicWatch::handle_growth(PartitionCounts& counts, std::int32_t before) {
@@ -184,7 +215,6 @@ client::Task<void> TopicWatch::handle_growth(PartitionCounts& counts, std::int32
     refusal_ = ProcessorEvent{EventCause::added_partitions, text, EventAction::refused};
     co_return Error{ErrorKind::refused, to_string(*refusal_)};
   }
-  has_read_count_ = true;
   Result<void> grown;
   if (grows_snapshots_ && !moves_keys) {
     grown = co_await grow_topic(cluster_, snapshots_, counts.input);

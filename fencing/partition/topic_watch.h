@@ -7,6 +7,7 @@
 #include <string>
 
 #include "client/network/event.h"
+#include "fencing/partition/count_search.h"
 #include "fencing/task_options.h"
 #include "fencing/topic_check.h"
 
@@ -18,9 +19,9 @@ class TopicWatch {
   // Brokers hear of a new topic at different times.
   static constexpr Duration new_topic_delay = std::chrono::seconds(3);
 
-  // Uses the group, the topic names and the safety policy of `owner`.
+  // `fetcher` must not be the one that recovers the snapshots.
   TopicWatch(const asio::any_io_executor& executor, client::ClusterClient& cluster,
-             const PartitionOwnerOptions& owner, LogCallback log, EventCallback on_event);
+             client::Fetcher& fetcher, const PartitionTaskOptions& options);
 
   // For a stage of a Topology. The lookups accept the partition count that its start has checked.
   // They also grow the snapshot topic of a first stage that has no state.
@@ -45,8 +46,16 @@ class TopicWatch {
   [[nodiscard]] const Result<PartitionCounts>& counts() const { return counts_; }
   // The count to commit with offsets; 0 until a lookup has succeeded.
   [[nodiscard]] std::int32_t input_partitions() const { return input_partitions_; }
-  // Whether the group's offsets have told the earlier count, so that the snapshots need not.
-  [[nodiscard]] bool has_read_count() const { return has_read_count_; }
+  // The topic for which that count was checked.
+  [[nodiscard]] const Uuid& input_id() const { return input_id_; }
+  // As in CommittedState.
+  [[nodiscard]] bool is_count_accepted() const { return count_check_ == CountCheck::accepted; }
+  // Whether a later start needs a new offset in place of that one to pass the check of the count.
+  [[nodiscard]] bool needs_commit(const CommittedState& stored) const {
+    return is_count_accepted()
+               ? !stored.is_count_accepted
+               : count_check_ == CountCheck::assumed && stored.input_partitions == 0;
+  }
   // Makes sure that no record that was folded by that time has a key that an added partition has
   // moved. It asks that id's transaction coordinator, which the commit needs anyway, unless a
   // broker was asked since. Errors: refused with refusal(); stalled while brokers disagree; those
@@ -86,6 +95,8 @@ class TopicWatch {
 
   client::Task<void> check_stage_topics();
   client::Task<PartitionCounts> look_up();
+  client::Task<void> check_count(const Uuid& input_id, PartitionCounts counts,
+                                 const GroupProgress& progress);
   client::Task<void> handle_growth(PartitionCounts& counts, std::int32_t before);
   asio::awaitable<void> read_expiry();
 
@@ -106,7 +117,9 @@ class TopicWatch {
   std::int32_t input_partitions_ = 0;
   std::int32_t checked_partitions_ = 0;
   bool grows_snapshots_ = false;
-  bool has_read_count_ = false;
+  bool is_in_topology_ = false;
+  CountSearch count_search_;
+  CountCheck count_check_ = CountCheck::fits;
   bool has_seen_input_ = false;
   Instant input_check_at_{};
   std::optional<Instant> input_missing_since_;

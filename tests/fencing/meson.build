@@ -32,6 +32,8 @@ fencing_test = executable('fencing_test', files(
   'processor_races_test.cc',
   'processor_position_test.cc',
   'takeover_rule_test.cc',
+  'count_rule_test.cc',
+  'processor_count_test.cc',
   'memory_watch_test.cc',
 ), objects: optimized_objects, override_options: unoptimised, link_with: [test_main, client_world, owner_world],
   dependencies: [fencing_example, process, simulated_cluster, catch2])
