@@ -28,8 +28,9 @@ std::string dotted_words(std::string_view name) {
 
 std::string with_kafka_for_vendors(const std::string& name) {
   std::vector<std::string> words = split_at(name, '.');
-  for (const char* vendor : {"redpanda", "rpk", "confluent", "msk", "cloudkarafka"})
+  for (const char* vendor : {"redpanda", "rpk", "confluent", "ccloud", "msk", "cloudkarafka"})
     std::ranges::replace(words, std::string(vendor), std::string("kafka"));
+  if (name.starts_with("cluster.api.")) words.front() = "kafka";  // as Confluent Cloud names them
   return join(words, ".");
 }
 
@@ -41,11 +42,37 @@ ForeignSetting::ForeignSetting(const Setting& setting)
   if (!text.starts_with("# "))
     value = lower_case(trimmed(text.substr(0, std::min(text.find(" #"), text.find("\t#")))));
   std::erase_if(value, [](char it) { return it == '"' || it == '\''; });
-  if (value.ends_with(',')) value.pop_back();  // JSON
+  if (value.ends_with(',')) value.pop_back();  // in braces that span lines
 }
 
 bool ForeignSetting::has(std::string_view words) const {
   return ("." + name + ".").find("." + std::string(words) + ".") != std::string::npos;
+}
+
+std::vector<Setting> settings_in_braces(const Setting& setting) {
+  std::vector<Setting> settings;
+  std::vector<std::string> parents;
+  std::string part = setting.name + ":";
+  bool is_in_variable = false;  // as in ${NAME:default}
+  for (const char letter : setting.value) {
+    is_in_variable |= letter == '{' && part.ends_with('$');
+    const bool is_separator =
+        letter == '{' || (!parents.empty() && (letter == '}' || letter == ','));
+    if (is_in_variable || !is_separator) {
+      is_in_variable &= letter != '}';
+      part += letter;
+      continue;
+    }
+    const std::size_t colon = part.find_first_of(":=");
+    const std::string name = (parents.empty() ? "" : parents.back()) + part.substr(0, colon);
+    if (letter == '{')
+      parents.push_back(name + ".");
+    else if (colon != std::string::npos)
+      settings.push_back({name, part.substr(colon + 1), {}});
+    if (letter == '}') parents.pop_back();
+    part.clear();
+  }
+  return settings;
 }
 
 }  // namespace fencepost::client

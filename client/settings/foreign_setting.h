@@ -3,6 +3,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "client/settings/settings.h"
 
@@ -19,5 +20,9 @@ struct ForeignSetting {
   std::string name;   // its words in lower case, with dots between them; a vendor is "kafka"
   std::string value;  // in lower case, without quotes or a comment
 };
+
+// The settings in a value that is JSON, or YAML in braces. Their names begin with the setting's
+// own, and may contain a part of a secret.
+std::vector<Setting> settings_in_braces(const Setting& setting);
 
 }  // namespace fencepost::client

@@ -75,6 +75,13 @@ bool is_switch_word(std::string_view word) {
   return is_one_of(word, {"ssl", "tls", "sasl", "auth", "secure", "security", "securityprotocol"});
 }
 
+// Behind any prefix, as in dst.sasl.username. Few other components use SASL.
+bool has_our_sasl_key(const ForeignSetting& foreign) {
+  const std::size_t begin = foreign.name.find("sasl.");
+  return begin != std::string::npos && find_key(foreign.name.substr(begin)) != nullptr &&
+         !foreign.has("mail") && !foreign.has("ldap") && !foreign.has("zookeeper");
+}
+
 // Other prefixes are those of other components, such as schema.registry and server.
 bool is_about_kafka(const ForeignSetting& foreign) {
   // The name of a topic or a group, as in KAFKA_AUTH_TOPIC.
@@ -85,6 +92,7 @@ bool is_about_kafka(const ForeignSetting& foreign) {
       is_one_of(foreign.name, {"ssl.cert.file", "ssl.cert.dir"}))
     return false;
   return foreign.is_for_kafka() || foreign.has("consumer") || foreign.has("producer") ||
+         has_our_sasl_key(foreign) ||
          is_one_of(nouns_of(foreign).front(), {"ssl", "tls", "sasl", "jaas", "connect", "admin",
                                                "streams", "override", "properties", "kafkastore"});
 }
@@ -140,20 +148,61 @@ std::vector<std::string> owners_of(const Setting& setting) {
   return owners;
 }
 
+// A setting, and the name of the line that has it.
+struct ShownSetting {
+  Setting setting;
+  std::string shown_name;
+};
+
+// Beside dst.brokers, dst.tls and dst.password are for Kafka too, but dst.database.ssl is not.
+void name_clients_by_address(std::vector<ShownSetting>& settings) {
+  std::set<std::string> clients;
+  for (const ShownSetting& it : settings) {
+    const std::string name = "." + ForeignSetting(it.setting).name;
+    for (const std::string_view key : {".bootstrap.servers", ".bootstrap.server", ".brokers"})
+      if (name.ends_with(key) && find_key(it.setting.name) == nullptr)
+        clients.insert(name.substr(0, name.size() - key.size() + 1));
+  }
+  for (ShownSetting& it : settings) {
+    const ForeignSetting foreign(it.setting);
+    if (foreign.is_for_kafka() || find_key(it.setting.name) != nullptr) continue;
+    const std::string name = "." + foreign.name;
+    std::string prefix = ".";
+    for (const std::string& word : split_at(foreign.name, '.')) {
+      if (clients.contains(prefix) &&
+          (is_switch_word(word) ||
+           is_one_of(word, {"use", "enable", "username", "password", "api"})))
+        it.setting.name = prefix + "kafka." + name.substr(prefix.size());
+      prefix += word + ".";
+    }
+  }
+}
+
+std::vector<ShownSetting> settings_to_check(const Settings& all) {
+  std::vector<ShownSetting> settings;
+  for (const Setting& line : all.unknown_lines()) {
+    settings.push_back({line, line.name});
+    for (Setting& nested : settings_in_braces(line))
+      settings.push_back({std::move(nested), line.name});
+  }
+  for (const auto& [name, setting] : all.by_name())
+    if (find_key(name) != nullptr) settings.push_back({setting, name});
+  name_clients_by_address(settings);
+  return settings;
+}
+
 // Another client's details are left over if its own switch turns their layer off.
 std::vector<std::string> security_requests(SettingReader& reader) {
-  std::vector<Setting> settings = reader.settings().unknown_lines();
-  for (const auto& [name, setting] : reader.settings().by_name())
-    if (find_key(name) != nullptr) settings.push_back(setting);
+  const std::vector<ShownSetting> settings = settings_to_check(reader.settings());
   std::set<std::string> without_tls;
   std::set<std::string> without_sasl;
-  for (const Setting& setting : settings)
+  for (const auto& [setting, shown_name] : settings)
     if (const Wish wish = wish_of(setting); wish.kind == Wish::Kind::off) {
       if (wish.is_about_tls) without_tls.insert(owners_of(setting).back());
       if (wish.is_about_sasl) without_sasl.insert(owners_of(setting).back());
     }
   std::set<std::string> requests;
-  for (const Setting& setting : settings) {
+  for (const auto& [setting, shown_name] : settings) {
     const Wish wish = wish_of(setting);
     const auto is_on = [&setting](const std::set<std::string>& without) {
       return std::ranges::none_of(owners_of(setting),
@@ -162,11 +211,12 @@ std::vector<std::string> security_requests(SettingReader& reader) {
     if (wish.kind == Wish::Kind::on ||
         (wish.kind == Wish::Kind::detail && ((wish.is_about_tls && is_on(without_tls)) ||
                                              (wish.is_about_sasl && is_on(without_sasl)))))
-      requests.insert(escape_controls(setting.name));
+      requests.insert(escape_controls(shown_name));
   }
   std::vector<std::string> names(requests.begin(), requests.end());
   if (reader.settings().token_source != nullptr) names.emplace_back("fetch_token");
-  const std::string servers = upper_case(reader.text({"bootstrap.servers"}));
+  const std::string servers =
+      upper_case(reader.settings().addresses_in_files() + reader.text({"bootstrap.servers"}));
   for (const std::string prefix : {"SASL_SSL://", "SSL://", "SASL_PLAINTEXT://"})
     if (servers.find(prefix) != std::string::npos) {
       names.push_back("the address prefix " + prefix);

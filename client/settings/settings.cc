@@ -108,6 +108,10 @@ Result<void> Settings::set(std::string_view assignment, ClientRole role) {
 Result<void> Settings::read_properties(std::string_view text, const std::string& source) {
   Result<std::vector<Property>> properties = parse_properties(text);
   if (!properties) return invalid_argument(source + properties.error().text);
+  if (!properties->empty() && properties->front().name.starts_with('{'))
+    return invalid_argument(source + "line " + std::to_string(properties->front().line) +
+                            ": settings in JSON would have no effect; write each on a line of its "
+                            "own, as name=value");
   if (const Property* other = second_protocol(*properties))
     return invalid_argument(source + "line " + std::to_string(other->line) +
                             ": a second profile or client has another security.protocol; copy the "
@@ -122,7 +126,9 @@ Result<void> Settings::read_properties(std::string_view text, const std::string&
           origin +
           "the backslash at its end makes the next setting a part of its value; remove it, write "
           "\\\\ for a real one, or join the lines if they are one value");
-    if (find_key(property.name) == nullptr) unknown_lines_.push_back(unknown_line(property));
+    const SettingKey* key = find_key(property.name);
+    if (key == nullptr) unknown_lines_.push_back(unknown_line(property));
+    if (key == find_key("bootstrap.servers")) addresses_in_files_ += property.value + ",";
     put(property.name, property.value, origin);
   }
   return {};

@@ -47,6 +47,8 @@ class Settings {
   // Every line of a file with an unknown key, also if a later line replaces it, as in another
   // profile. In YAML, the name begins with those of its parents.
   [[nodiscard]] const std::vector<Setting>& unknown_lines() const { return unknown_lines_; }
+  // Every value of bootstrap.servers in a file, also if another one has replaced it.
+  [[nodiscard]] const std::string& addresses_in_files() const { return addresses_in_files_; }
 
   std::shared_ptr<TokenSource> token_source;  // if set, it replaces the one that the keys name
   // If set, it is called before a store, a CA folder or a provider's file is read.
@@ -56,6 +58,7 @@ class Settings {
   friend class SettingReader;
   std::map<std::string, Setting, std::less<>> by_name_;
   std::vector<Setting> unknown_lines_;
+  std::string addresses_in_files_;
   std::size_t count_ = 0;
 };
 

@@ -131,6 +131,11 @@ TEST_CASE("A setting for TLS or SASL needs security.protocol, and is named", "[s
                                     "spring.kafka.jaas.enabled=true",
                                     "REDPANDA_SASL_USERNAME=a",
                                     "registry.kafka.common.ssl.truststore.location=a",
+                                    "CLUSTER_API_SECRET=s3cret",
+                                    "dst.sasl.password=s3cret",
+                                    "KAFKA_CONFIG={\"id\":\"${A:b}\",\"ssl\":true}",
+                                    "APP={kafka: {sasl: {password: 'a,s3cret:b'}}}",
+                                    "CLIENT={\"brokers\":[\"a:1\",\"b:1\"],\"ssl\":true}",
                                     "KAFKA_SSL=1"}) {
     const std::string name = setting.substr(0, setting.find('='));
     const std::string text = configured_by(setting).connection().error().text;
@@ -177,7 +182,12 @@ TEST_CASE("A setting that turns security off, or is not for Kafka, is no request
         "KAFKA_AUTH_TOPIC=a\nkafka.topic.ssl-expiry=b",
         "KAFKA_TLS_MODE=disable\nKAFKA_SASL=false\t# local",
         "kafka:\n  sasl: null",
-        "{\n  \"ssl\": false,\n}",
+        "kafka = {\n  \"ssl\": false,\n}",
+        "app: {kafka: {brokers: [a:1], ssl: false}, database: {ssl: true}}",
+        "kafka.topic=${TOPIC_FOR_SSL:a}",
+        "mail.smtp.sasl.mechanisms=PLAIN",
+        "dst.brokers=a:1\ndst.database.ssl=true\nweb.tls=true\ndst.tls=false\ndst.tls.ca=a",
+        "bootstrap.servers=a:1\npassword=a",
         "kafka:\n  brokers: a:1\ndatabase:\n  ssl: true",
         "producer.security.protocol=PLAINTEXT"})
     CHECK(configured_by(harmless).connection().ok());
@@ -206,11 +216,32 @@ TEST_CASE("A request for security counts in YAML, and in any profile", "[setting
            {"kafka: {\"security\": {\"protocol\": \"SASL_SSL\"}}", "kafka"},
            {"app:\n  ssl_cafile: b", "ssl_cafile"},
            {"env:\n  - KAFKA_PASS=a\n  - LOG=b", "env.KAFKA_PASS"},
+           {"kafka: {tls: {enabled: true}}", "kafka"},
+           {"dst.bootstrap.servers=a:1\ndst.ssl.ca.location=a", "dst.ssl.ca.location"},
+           {"sink:\n  brokers: a:1\n  tls:\n    enabled: true", "sink.tls.enabled"},
+           {"BOOTSTRAP_SERVERS=a:1\nAPI_SECRET=a", "API_SECRET"},
            {"a=\n  ssl_cafile=b", "ssl_cafile"}}) {
     CAPTURE(file);
     CHECK(configured_by(file).connection().error().text.find("in spite of " + name + ";") !=
           std::string::npos);
   }
+}
+
+TEST_CASE("The prefix of an address in a file counts after another address replaces it",
+          "[settings]") {
+  Configuration configuration = configured_by("bootstrap.servers=SSL://a:9093");
+  REQUIRE(configuration.set("bootstrap.servers", "a:9093").ok());
+  CHECK(configuration.connection().error().text.contains("the address prefix SSL://"));
+  REQUIRE(configuration.set("security.protocol", "PLAINTEXT").ok());
+  CHECK(configuration.connection().ok());
+}
+
+TEST_CASE("A file in JSON is refused, because none of its settings would apply", "[settings]") {
+  Configuration configuration;
+  const auto read = configuration.read_properties(
+      GENERATE(R"({"clientId":"a","ssl":true})", "  {\n  \"enable.auto.commit\": false\n}\n"));
+  REQUIRE_FALSE(read.ok());
+  CHECK(read.error().text.starts_with("line 1: settings in JSON would have no effect"));
 }
 
 TEST_CASE("The last profile of a file does not choose the security protocol", "[settings]") {
