@@ -13,11 +13,18 @@ namespace fencepost::fencing {
 
 namespace {
 
-constexpr Duration leader_patience = std::chrono::seconds(2);
+constexpr Duration leader_patience_min = std::chrono::seconds(2);
+constexpr Duration leader_patience_max = std::chrono::seconds(32);
 // In offsets. The copy is on the last record of a flush, and each takeover since has added two.
 constexpr std::int64_t tail_length_min = 16;
-constexpr std::int64_t tail_length_max = 16'384;
 constexpr std::int64_t tail_growth = 32;
+// Snapshots of releases before 0.5.0 have no copy, and every instance would read them all.
+constexpr std::int64_t records_without_copy_max = 10'000;
+
+struct LogTail {
+  std::string metadata;      // in its last copy; empty without one
+  std::int64_t records = 0;  // the committed ones
+};
 
 // A call cannot be cancelled, so the lookups run in the background, and may outlive the search.
 struct LogListing {
@@ -37,7 +44,7 @@ Error read_error(const std::string& request, protocol::ErrorCode code) {
 client::Task<std::int64_t> list_boundary(client::ClusterClient& cluster, LogListing& listing,
                                          TopicPartition partition, std::int64_t timestamp) {
   client::RetryPolicy policy;
-  policy.time_max = policy.missing_max = leader_patience;
+  policy.time_max = policy.missing_max = leader_patience_min;
   policy.repeat_failed_calls = false;
   const client::Attempt<client::FoundStart> attempt = [&](bool fresh_lookup) {
     return listing.lister.find_start(partition, timestamp, std::nullopt, fresh_lookup);
@@ -66,23 +73,24 @@ Error silent_leader_error() {
   return {ErrorKind::stalled, "its leader does not respond"};
 }
 
-// Returns the metadata in the last copy from the stream's position to `end`; empty without one.
-client::Task<std::string> read_last_copy(client::PartitionStream& stream, std::int64_t end,
-                                         client::Clock& clock, Duration patience) {
+// Reads from the stream's position to `end`.
+client::Task<LogTail> read_tail(client::PartitionStream& stream, std::int64_t end,
+                                client::Clock& clock, Duration patience) {
   std::string text;
+  std::int64_t records = 0;
   for (Instant deadline = clock.now() + patience; stream.position() < end;) {
     const std::int64_t before = stream.position();
     const Result<client::Fetched> fetched = co_await stream.poll(deadline);
     if (!fetched) co_return fetched.error();
     if (fetched->error_code != protocol::ErrorCode::none)
       co_return read_error("Fetch", fetched->error_code);
-    while (const protocol::Record* record = stream.next())
+    for (; const protocol::Record* record = stream.next(); ++records)
       for (const protocol::RecordHeader& header : record->headers)
         if (header.key == position_header_name && header.value) text = header.value->text();
     if (stream.position() > before) deadline = clock.now() + patience;
     if (clock.now() >= deadline) co_return silent_leader_error();
   }
-  co_return PositionCopy::parse(text).value_or(PositionCopy()).metadata;
+  co_return LogTail{PositionCopy::parse(text).value_or(PositionCopy()).metadata, records};
 }
 
 }  // namespace
@@ -121,7 +129,7 @@ client::Task<CountSearch::Logs> CountSearch::list_unread_logs(std::int32_t count
   }
   client::Clock& clock = cluster_.clock();
   if (listing->pending > 0)
-    co_await client::wait_until(listing->done, clock, clock.now() + leader_patience);
+    co_await client::wait_until(listing->done, clock, clock.now() + patience_);
   Logs logs;
   for (const auto& [partition, log] : listing->logs) {
     if (log)
@@ -144,24 +152,25 @@ client::Task<void> CountSearch::read_tails(Logs& logs, std::int64_t length) {
   std::set<client::Address> silent;
   for (auto& [partition, stream] : streams) {
     const InputLog log = logs.at(partition);
-    Result<std::string> copy = std::string();
+    Result<LogTail> tail = LogTail();
     if (silent.contains(stream->leader().address))
-      copy = silent_leader_error();
+      tail = silent_leader_error();
     else if (log.end > log.start)
-      copy = co_await read_last_copy(*stream, log.end, cluster_.clock(),
-                                     leader_patience + fetch_wait_);
+      tail = co_await read_tail(*stream, log.end, cluster_.clock(), patience_ + fetch_wait_);
     stream->suspend();
-    if (copy && copy->empty() && log.end - length > log.start && length < tail_length_max) continue;
+    if (tail && tail->metadata.empty() && log.end - length > log.start &&
+        tail->records < records_without_copy_max)
+      continue;
     logs.erase(partition);
-    if (!copy) {
-      if (const Result<void> noted = note_unread(partition, copy.error()); !noted) co_return noted;
+    if (!tail) {
+      if (const Result<void> noted = note_unread(partition, tail.error()); !noted) co_return noted;
       silent.insert(stream->leader().address);
       continue;
     }
-    facts_.copies[partition] = *copy;
-    // Keys decide.
-    if (parse_committed_state(*copy).value_or(CommittedState()).digest.keys == 0) continue;
-    logs.clear();
+    facts_.copies[partition] = tail->metadata;
+    // The lowest partition with keys decides.
+    if (parse_committed_state(tail->metadata).value_or(CommittedState()).digest.keys == 0) continue;
+    logs.erase(logs.upper_bound(partition), logs.end());
     break;
   }
   co_return Result<void>();
@@ -169,7 +178,11 @@ client::Task<void> CountSearch::read_tails(Logs& logs, std::int64_t length) {
 
 client::Task<CountVerdict> CountSearch::judge(Uuid input_id, PartitionCounts counts,
                                               const GroupProgress& progress) {
-  if (input_id != facts_.input_id) facts_ = {.input = facts_.input, .input_id = input_id};
+  if (input_id != facts_.input_id) {
+    facts_ = {.input = facts_.input, .input_id = input_id};
+    patience_ = {};
+  }
+  patience_ = std::clamp(2 * patience_, leader_patience_min, leader_patience_max);
   facts_.partitions = counts.input;
   facts_.offsets.clear();
   for (const GroupProgress::Partition& partition : progress.partitions)

@@ -20,7 +20,8 @@ class CountSearch {
 
   // Reads no snapshots if `progress` decides. It does not wait for a partition without a leader,
   // and waits about 2 s for a silent one. A further call for the same input reads only the
-  // partitions that are left. Errors: refused for a missing ACL; those of an OffsetFetch.
+  // partitions that are left, and waits twice as long, in case their leader is only slow.
+  // Errors: refused for a missing ACL; those of an OffsetFetch.
   client::Task<CountVerdict> judge(Uuid input_id, PartitionCounts counts,
                                    const GroupProgress& progress);
 
@@ -37,6 +38,7 @@ class CountSearch {
   std::string group_id_;
   std::string snapshots_;
   Duration fetch_wait_;
+  Duration patience_{};  // with a leader
   CountFacts facts_;
 };
 

@@ -158,6 +158,7 @@ TEST_CASE("An accepted shrink stays accepted while no key has a new state", "[pr
     world.produce({record}, "next");
     CHECK(world.process().empty());
   }
+  for (int start = 0; start < 12; ++start) REQUIRE(world.process().empty());
   world.adopt_at_start(2);
   CHECK(world.process().empty());
   CHECK_FALSE(world.warnings.contains(committed_for(4)));
@@ -198,13 +199,33 @@ TEST_CASE("A new service restarts before its first record, beside an offline sna
   CHECK(world.folds == 3);
 }
 
-TEST_CASE("The earlier count is found behind many takeovers", "[processor][count]") {
+TEST_CASE("The earlier count is found behind a large aborted flush", "[processor][count]") {
   CountWorld world(-1);
   world.use_new_input("in", 4);
   world.produce({"a=1"}, "in", 3);
-  for (int start = 0; start < 12; ++start) REQUIRE(world.process().empty());
+  world.run_for_a_while();
+  client::TransactionalProducer crashed(world.world->io().get_executor(), world.client,
+                                        {.transactional_id = "crashed"});
+  REQUIRE(world.run(crashed.init()).ok());
+  REQUIRE(world.run(crashed.begin()).ok());
+  for (int key = 0; key < 20'000; ++key) crashed.append({"state", 3}, tests::record("b", "1"));
+  REQUIRE(world.run(crashed.flush()).ok());
+  REQUIRE(world.run(crashed.abort()).ok());
   world.use_new_input("next", 2);
   CHECK(mentions(world.process(), committed_for(4)));
+}
+
+TEST_CASE("A slow leader only delays the first takeover", "[processor][count]") {
+  CountWorld world(-1);
+  world.use_new_input("in", 2);
+  world.brokers().faults().add({.action = minibroker::sim::FaultAction::delay,
+                                .name = "slow",
+                                .api_key = protocol::ApiKey::list_offsets,
+                                .count = -1,
+                                .delay = std::chrono::seconds(3)});
+  world.start();
+  world.wait(90);
+  CHECK(mentions(world.notes, "in-0: taken over"));
 }
 
 }  // namespace fencepost::fencing
