@@ -92,6 +92,7 @@ client_sources += files(
   'consumer/leader_fetch_turns.cc',
   'settings/tls_files.cc',
   'producer/produce_encoding.cc',
+  'settings/foreign_file.cc',
   'settings/foreign_setting.cc',
   'settings/security_protocol.cc',
 )

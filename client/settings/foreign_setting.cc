@@ -1,6 +1,7 @@
 #include "client/settings/foreign_setting.h"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <vector>
 
@@ -42,6 +43,8 @@ ForeignSetting::ForeignSetting(const Setting& setting)
   if (!text.starts_with("# "))
     value = lower_case(trimmed(text.substr(0, std::min(text.find(" #"), text.find("\t#")))));
   std::erase_if(value, [](char it) { return it == '"' || it == '\''; });
+  // The name is then a line of base64, perhaps of a private key.
+  if (value == "=") value.clear();
   if (value.ends_with(',')) value.pop_back();  // in braces that span lines
 }
 
@@ -49,7 +52,16 @@ bool ForeignSetting::has(std::string_view words) const {
   return ("." + name + ".").find("." + std::string(words) + ".") != std::string::npos;
 }
 
+bool ForeignSetting::is_for_other_service() const {
+  constexpr std::array services{"postgres", "postgresql", "mysql",        "mariadb",
+                                "redis",    "mongo",      "mongodb",      "mqtt",
+                                "amqp",     "rabbitmq",   "elasticsearch"};
+  return !is_for_kafka() &&
+         std::ranges::any_of(services, [this](const char* service) { return has(service); });
+}
+
 std::vector<Setting> settings_in_braces(const Setting& setting) {
+  constexpr std::size_t depth_max = 16;  // bounds the length of a name
   std::vector<Setting> settings;
   std::vector<std::string> parents;
   std::string part = setting.name + ":";
@@ -66,7 +78,7 @@ std::vector<Setting> settings_in_braces(const Setting& setting) {
     const std::size_t colon = part.find_first_of(":=");
     const std::string name = (parents.empty() ? "" : parents.back()) + part.substr(0, colon);
     if (letter == '{')
-      parents.push_back(name + ".");
+      parents.push_back(parents.size() < depth_max ? name + "." : parents.back());
     else if (colon != std::string::npos)
       settings.push_back({name, part.substr(colon + 1), {}});
     if (letter == '}') parents.pop_back();

@@ -31,15 +31,17 @@ bool has_request_in_value(const ForeignSetting& foreign, bool is_ours) {
   std::string value = foreign.value;
   std::ranges::replace(value, '_', '.');
   const auto has = [&value](const char* text) { return value.find(text) != std::string::npos; };
-  const bool is_address = !is_ours && (foreign.has("bootstrap") || foreign.has("brokers") ||
-                                       foreign.has("kafka.broker") || foreign.has("kafka.url") ||
-                                       foreign.has("kafka.servers"));
+  const bool is_address =
+      !is_ours && !foreign.is_for_other_service() &&
+      (foreign.has("bootstrap") || foreign.has("brokers") || foreign.has("kafka.broker") ||
+       foreign.has("kafka.url") || foreign.has("kafka.servers") || foreign.has("kafka.host"));
   // Also as YAML or JSON in braces.
   std::string words = value;
   std::erase_if(words, [](char it) { return std::string_view(" \"'{").contains(it); });
   std::ranges::replace_if(
       words, [](char it) { return it == ':' || it == '='; }, '.');
   return words.contains("security.protocol.s") || has("kafka.sasl=true") || has("kafka.ssl=true") ||
+         has("-x sasl.") || has("-x ssl.") ||
          (is_address && (has("ssl://") || has("sasl.plaintext://")));
 }
 
@@ -91,8 +93,9 @@ bool is_about_kafka(const ForeignSetting& foreign) {
   if ((foreign.has("registry") && !foreign.has("registry.kafka")) ||
       is_one_of(foreign.name, {"ssl.cert.file", "ssl.cert.dir"}))
     return false;
-  return foreign.is_for_kafka() || foreign.has("consumer") || foreign.has("producer") ||
-         has_our_sasl_key(foreign) ||
+  if (foreign.is_for_kafka() || has_our_sasl_key(foreign)) return true;
+  if (foreign.is_for_other_service()) return false;
+  return foreign.has("consumer") || foreign.has("producer") ||
          is_one_of(nouns_of(foreign).front(), {"ssl", "tls", "sasl", "jaas", "connect", "admin",
                                                "streams", "override", "properties", "kafkastore"});
 }
@@ -122,14 +125,16 @@ Wish wish_of(const Setting& setting) {
   const bool is_tls = is_both || foreign.has("ssl") || foreign.has("tls") ||
                       has_behind_kafka(foreign, {"truststore", "keystore", "ca", "cert",
                                                  "client.cert", "trusted.cert"});
-  const bool is_sasl = is_both || foreign.has("sasl") || foreign.has("jaas.options") ||
-                       has_behind_kafka(foreign, {"jaas", "auth", "iam", "scram", "username",
-                                                  "password", "pass", "secret", "api.secret"});
+  const bool is_sasl =
+      is_both || foreign.has("sasl") || foreign.has("jaas.options") ||
+      has_behind_kafka(foreign, {"jaas", "auth", "iam", "scram", "username", "password", "pass",
+                                 "pwd", "secret", "api.secret", "apikey", "api.key", "oauth",
+                                 "client.password", "client.secret", "common.security"});
   if (is_ours)
     return {is_tls || is_sasl || foreign.has("https") || foreign.has("java.security") ? on
                                                                                       : nothing};
   if ((!is_tls && !is_sasl) || !is_about_kafka(foreign)) return {};
-  if (!is_switch_word(nouns_of(foreign).back()))
+  if (!is_switch_word(nouns_of(foreign).back()) || foreign.value.starts_with('{'))
     return {is_off ? nothing : detail, is_tls, is_sasl};
   const bool is_negative = foreign.has("disable") || foreign.has("disabled");
   return {is_off == is_negative ? on : off, is_tls, is_sasl};
@@ -152,6 +157,7 @@ std::vector<std::string> owners_of(const Setting& setting) {
 struct ShownSetting {
   Setting setting;
   std::string shown_name;
+  int document = 0;  // of a YAML file, where each may be a profile
 };
 
 // Beside dst.brokers, dst.tls and dst.password are for Kafka too, but dst.database.ssl is not.
@@ -165,7 +171,9 @@ void name_clients_by_address(std::vector<ShownSetting>& settings) {
   }
   for (ShownSetting& it : settings) {
     const ForeignSetting foreign(it.setting);
-    if (foreign.is_for_kafka() || find_key(it.setting.name) != nullptr) continue;
+    if (foreign.is_for_kafka() || foreign.is_for_other_service() ||
+        find_key(it.setting.name) != nullptr)
+      continue;
     const std::string name = "." + foreign.name;
     std::string prefix = ".";
     for (const std::string& word : split_at(foreign.name, '.')) {
@@ -180,10 +188,12 @@ void name_clients_by_address(std::vector<ShownSetting>& settings) {
 
 std::vector<ShownSetting> settings_to_check(const Settings& all) {
   std::vector<ShownSetting> settings;
+  int document = 0;
   for (const Setting& line : all.unknown_lines()) {
-    settings.push_back({line, line.name});
+    if (line.name == "---") ++document;
+    settings.push_back({line, line.name, document});
     for (Setting& nested : settings_in_braces(line))
-      settings.push_back({std::move(nested), line.name});
+      settings.push_back({std::move(nested), line.name, document});
   }
   for (const auto& [name, setting] : all.by_name())
     if (find_key(name) != nullptr) settings.push_back({setting, name});
@@ -194,19 +204,21 @@ std::vector<ShownSetting> settings_to_check(const Settings& all) {
 // Another client's details are left over if its own switch turns their layer off.
 std::vector<std::string> security_requests(SettingReader& reader) {
   const std::vector<ShownSetting> settings = settings_to_check(reader.settings());
-  std::set<std::string> without_tls;
-  std::set<std::string> without_sasl;
-  for (const auto& [setting, shown_name] : settings)
+  using Owners = std::set<std::pair<int, std::string>>;  // with their documents
+  Owners without_tls;
+  Owners without_sasl;
+  for (const auto& [setting, shown_name, document] : settings)
     if (const Wish wish = wish_of(setting); wish.kind == Wish::Kind::off) {
-      if (wish.is_about_tls) without_tls.insert(owners_of(setting).back());
-      if (wish.is_about_sasl) without_sasl.insert(owners_of(setting).back());
+      if (wish.is_about_tls) without_tls.emplace(document, owners_of(setting).back());
+      if (wish.is_about_sasl) without_sasl.emplace(document, owners_of(setting).back());
     }
   std::set<std::string> requests;
-  for (const auto& [setting, shown_name] : settings) {
+  for (const auto& [setting, shown_name, document] : settings) {
     const Wish wish = wish_of(setting);
-    const auto is_on = [&setting](const std::set<std::string>& without) {
-      return std::ranges::none_of(owners_of(setting),
-                                  [&without](const auto& it) { return without.contains(it); });
+    const auto is_on = [&](const Owners& without) {
+      return std::ranges::none_of(owners_of(setting), [&](const auto& it) {
+        return without.contains({document, it});
+      });
     };
     if (wish.kind == Wish::Kind::on ||
         (wish.kind == Wish::Kind::detail && ((wish.is_about_tls && is_on(without_tls)) ||

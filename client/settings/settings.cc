@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "client/settings/foreign_file.h"
 #include "client/settings/foreign_setting.h"
 #include "client/settings/properties.h"
 #include "client/settings/providers.h"
@@ -40,47 +41,6 @@ bool has_swallowed_setting(const Property& property) {
   });
 }
 
-// A word before an assignment, such as "export", would otherwise be the key.
-Property without_first_word(Property property) {
-  if (const std::size_t equals = property.value.find('='); equals != std::string::npos) {
-    property.name = property.value.substr(0, equals);
-    property.value.erase(0, equals + 1);
-  }
-  return property;
-}
-
-// In YAML, a name needs its parents, unless it says enough without them, as ssl_cafile does.
-Setting unknown_line(const Property& property) {
-  const bool is_listed = property.name == "-" || property.name == "ENV" || property.name == "set";
-  const Property line = is_listed ? without_first_word(property) : property;
-  Setting own{line.name, line.value, {}};
-  Setting nested{line.parents + line.name, line.value, {}};
-  const bool says_enough = line.name.find_first_of("._-") != std::string::npos &&
-                           asks_for_security(own) && !asks_for_security(nested);
-  return says_enough ? std::move(own) : std::move(nested);
-}
-
-// In a YAML or INI file, the last value need not be the one that is meant.
-const Property* second_protocol(const std::vector<Property>& properties) {
-  std::optional<std::string> first;
-  const Property* second = nullptr;
-  bool has_sections = false;
-  bool is_used = false;
-  for (const Property& it : properties) {
-    has_sections |= it.name.starts_with('[') || it.name == "---";
-    const bool is_ours = it.name == "security.protocol";
-    const Setting named{it.parents + it.name, it.value, {}};
-    const bool names_protocol =
-        named.name.ends_with("security.protocol") || named.value.contains("security.protocol");
-    if (!is_ours && !(names_protocol && asks_for_security(named))) continue;
-    is_used |= is_ours && (has_sections || !it.parents.empty());
-    const std::string value = ForeignSetting(named).value;
-    if (!first) first = value;
-    if (second == nullptr && first != value) second = &it;
-  }
-  return is_used ? second : nullptr;
-}
-
 }  // namespace
 
 Result<void> Settings::set(std::string_view name, std::string_view value, ClientRole role) {
@@ -108,15 +68,19 @@ Result<void> Settings::set(std::string_view assignment, ClientRole role) {
 Result<void> Settings::read_properties(std::string_view text, const std::string& source) {
   Result<std::vector<Property>> properties = parse_properties(text);
   if (!properties) return invalid_argument(source + properties.error().text);
-  if (!properties->empty() && properties->front().name.starts_with('{'))
-    return invalid_argument(source + "line " + std::to_string(properties->front().line) +
-                            ": settings in JSON would have no effect; write each on a line of its "
-                            "own, as name=value");
+  if (properties->empty()) return {};
+  if (const std::string format(foreign_format(properties->front())); !format.empty())
+    return invalid_argument(
+        source + "line " + std::to_string(properties->front().line) + ": settings in " + format +
+        " would have no effect; write each on a line of its own, as name=value");
   if (const Property* other = second_protocol(*properties))
     return invalid_argument(source + "line " + std::to_string(other->line) +
                             ": a second profile or client has another security.protocol; copy the "
                             "settings of one of them to a properties file");
+  std::string section;
   for (Property& property : *properties) {
+    const Property* next = &property == &properties->back() ? nullptr : &property + 1;
+    if (property.name.starts_with('[')) section = property.name;
     if (property.name == "export") property = without_first_word(property);
     const std::string origin = source + "line " + std::to_string(property.line) + ": ";
     if (is_misspelled_key(property.name))
@@ -127,7 +91,7 @@ Result<void> Settings::read_properties(std::string_view text, const std::string&
           "the backslash at its end makes the next setting a part of its value; remove it, write "
           "\\\\ for a real one, or join the lines if they are one value");
     const SettingKey* key = find_key(property.name);
-    if (key == nullptr) unknown_lines_.push_back(unknown_line(property));
+    if (key == nullptr) unknown_lines_.push_back(unknown_line(property, next, section));
     if (key == find_key("bootstrap.servers")) addresses_in_files_ += property.value + ",";
     put(property.name, property.value, origin);
   }

@@ -132,6 +132,11 @@ TEST_CASE("A setting for TLS or SASL needs security.protocol, and is named", "[s
                                     "REDPANDA_SASL_USERNAME=a",
                                     "registry.kafka.common.ssl.truststore.location=a",
                                     "CLUSTER_API_SECRET=s3cret",
+                                    "KAFKA_PWD=s3cret",
+                                    "KAFKA_APIKEY=s3cret",
+                                    "KAFKA_OAUTH_CLIENT_SECRET=s3cret",
+                                    "KAFKA_HOST=SASL_SSL://a:1",
+                                    "mysql.history.producer.sasl.mechanism=PLAIN",
                                     "dst.sasl.password=s3cret",
                                     "KAFKA_CONFIG={\"id\":\"${A:b}\",\"ssl\":true}",
                                     "APP={kafka: {sasl: {password: 'a,s3cret:b'}}}",
@@ -185,6 +190,12 @@ TEST_CASE("A setting that turns security off, or is not for Kafka, is no request
         "kafka = {\n  \"ssl\": false,\n}",
         "app: {kafka: {brokers: [a:1], ssl: false}, database: {ssl: true}}",
         "kafka.topic=${TOPIC_FOR_SSL:a}",
+        "kafka:\n  ssl: {enabled: false, ca: a}",
+        "postgres:\n  ssl_mode: require",
+        "[kafka]\nbrokers=a:1\n[mysql]\nssl_ca=a\npassword=a",
+        "MQTT_BROKERS=ssl://a:1\nMQTT_PASSWORD=a\nRABBITMQ_CONSUMER_SSL=true",
+        "{# a template #}\nbootstrap.servers=a:1",
+        "env:\n  - name: KAFKA_SSL\n    value: \"false\"",
         "mail.smtp.sasl.mechanisms=PLAIN",
         "dst.brokers=a:1\ndst.database.ssl=true\nweb.tls=true\ndst.tls=false\ndst.tls.ca=a",
         "bootstrap.servers=a:1\npassword=a",
@@ -217,6 +228,19 @@ TEST_CASE("A request for security counts in YAML, and in any profile", "[setting
            {"app:\n  ssl_cafile: b", "ssl_cafile"},
            {"env:\n  - KAFKA_PASS=a\n  - LOG=b", "env.KAFKA_PASS"},
            {"kafka: {tls: {enabled: true}}", "kafka"},
+           {"kafka:\n  ssl: {rejectUnauthorized: false}", "kafka.ssl"},
+           {"kafka.ssl.enabled: false\n---\nkafka.ssl.truststore: a", "kafka.ssl.truststore"},
+           {"[kafka]\npassword=a", "[kafka]password"},
+           {"env:\n  - name: KAFKA_SSL\n    value: \"true\"", "env.KAFKA_SSL"},
+           {"- name: KAFKA_PASSWORD\n  valueFrom:\n    secretKeyRef:", "KAFKA_PASSWORD"},
+           {"KafkaClient {\norg.apache.kafka.common.security.a required;\n};",
+            "org.apache.kafka.common.security.a"},
+           // The name ends before a secret that contains "=".
+           {"kafka:\n  sasl:\n    - password: s3cret==", "kafka.sasl.password"},
+           {"- kcat -L -X sasl.password=s3cret", "kcat"},
+           {"ENV KAFKA_PASSWORD s3cret==", "KAFKA_PASSWORD"},
+           {"set -x KAFKA_PASSWORD s3cret==", "KAFKA_PASSWORD"},
+           {"kafka:\n  tls:\n    key: |\n      s3cret==", "kafka.tls.key"},
            {"dst.bootstrap.servers=a:1\ndst.ssl.ca.location=a", "dst.ssl.ca.location"},
            {"sink:\n  brokers: a:1\n  tls:\n    enabled: true", "sink.tls.enabled"},
            {"BOOTSTRAP_SERVERS=a:1\nAPI_SECRET=a", "API_SECRET"},
@@ -236,12 +260,14 @@ TEST_CASE("The prefix of an address in a file counts after another address repla
   CHECK(configuration.connection().ok());
 }
 
-TEST_CASE("A file in JSON is refused, because none of its settings would apply", "[settings]") {
+TEST_CASE("A file in JSON or XML is refused, because none of its settings would apply",
+          "[settings]") {
   Configuration configuration;
   const auto read = configuration.read_properties(
-      GENERATE(R"({"clientId":"a","ssl":true})", "  {\n  \"enable.auto.commit\": false\n}\n"));
+      GENERATE(R"({"clientId":"a","ssl":true})", "  {\n  \"enable.auto.commit\": false\n}\n",
+               R"([{"ssl":true}])", "<?xml version=\"1.0\"?>\n<properties/>"));
   REQUIRE_FALSE(read.ok());
-  CHECK(read.error().text.starts_with("line 1: settings in JSON would have no effect"));
+  CHECK(read.error().text.starts_with("line 1: settings in "));
 }
 
 TEST_CASE("The last profile of a file does not choose the security protocol", "[settings]") {

@@ -63,7 +63,7 @@ void ClusterOptions::default_to_environment(const std::string& writing_command) 
   if (!writing_command.empty())
     complain("fencepost {}: using the cluster {} from BOOTSTRAP_SERVERS\n", writing_command,
              bootstrap);
-  else if (!client::parse_addresses(bootstrap))
+  else if (!client::parse_bootstrap_servers(bootstrap))
     complain("fencepost: BOOTSTRAP_SERVERS is not a list of HOST:PORT\n");
 }
 

@@ -1,0 +1,28 @@
+// Makes sense of a YAML, INI or shell file that was read as a property file, as far as it takes to
+// notice a request for TLS or SASL.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "client/settings/properties.h"
+#include "client/settings/settings.h"
+
+namespace fencepost::client {
+
+// Drops a word before an assignment, such as "export", which would otherwise be the key.
+Property without_first_word(Property property);
+
+// A line with an unknown key, under its full name. `next` is the following line, or null, and
+// `section` the last "[name]" before it.
+Setting unknown_line(const Property& property, const Property* next, const std::string& section);
+
+// "JSON" or "XML" if a file in that format begins with this line; otherwise empty.
+std::string_view foreign_format(const Property& first);
+
+// A second value of security.protocol in a YAML or INI file, where the last one need not be the one
+// that is meant; null without one.
+const Property* second_protocol(const std::vector<Property>& properties);
+
+}  // namespace fencepost::client
