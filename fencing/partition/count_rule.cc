@@ -28,8 +28,8 @@ std::optional<CountVerdict> judge_copies(const CountFacts& facts) {
   for (const auto& [partition, metadata] : facts.copies) {
     const CountWitness copy(metadata, facts);
     const std::int32_t earlier = copy.state.input_partitions;
-    const CountVerdict moved{CountCheck::moves_keys,
-                             describe_moved_keys(facts.input, facts.partitions, earlier)};
+    CountVerdict moved{CountCheck::moves_keys,
+                       describe_moved_keys(facts.input, facts.partitions, earlier)};
     if (!copy.is_of_other_input && copy.agrees && copy.state.is_count_accepted)
       return CountVerdict{CountCheck::accepted};
     if (copy.state.digest.keys > 0) {

@@ -73,24 +73,55 @@ Error silent_leader_error() {
   return {ErrorKind::stalled, "its leader does not respond"};
 }
 
-// Reads from the stream's position to `end`.
+// Empty without one.
+std::string metadata_of_copy(const protocol::Record& record) {
+  const auto header =
+      std::ranges::find(record.headers, position_header_name, &protocol::RecordHeader::key);
+  if (header == record.headers.end() || !header->value) return "";
+  return PositionCopy::parse(header->value->text()).value_or(PositionCopy()).metadata;
+}
+
+bool counts_keys(const std::string& metadata) {
+  return !metadata.empty() &&
+         parse_committed_state(metadata).value_or(CommittedState()).digest.keys > 0;
+}
+
+// Reads from the stream's position to `end`, or to the last stable offset if that is lower.
 client::Task<LogTail> read_tail(client::PartitionStream& stream, std::int64_t end,
                                 client::Clock& clock, Duration patience) {
-  std::string text;
-  std::int64_t records = 0;
-  for (Instant deadline = clock.now() + patience; stream.position() < end;) {
+  LogTail tail;
+  for (Instant deadline = clock.now() + patience; stream.position() < end && !stream.is_at_end();) {
     const std::int64_t before = stream.position();
     const Result<client::Fetched> fetched = co_await stream.poll(deadline);
     if (!fetched) co_return fetched.error();
     if (fetched->error_code != protocol::ErrorCode::none)
       co_return read_error("Fetch", fetched->error_code);
-    for (; const protocol::Record* record = stream.next(); ++records)
-      for (const protocol::RecordHeader& header : record->headers)
-        if (header.key == position_header_name && header.value) text = header.value->text();
+    for (; const protocol::Record* record = stream.next(); ++tail.records)
+      if (std::string metadata = metadata_of_copy(*record); !metadata.empty())
+        tail.metadata = std::move(metadata);
     if (stream.position() > before) deadline = clock.now() + patience;
     if (clock.now() >= deadline) co_return silent_leader_error();
   }
-  co_return LogTail{PositionCopy::parse(text).value_or(PositionCopy()).metadata, records};
+  co_return tail;
+}
+
+// Another program's open transaction can hide committed keys. Waiting for it would also wait for
+// the transaction of a crashed owner, which only the takeover aborts. So any copy with keys counts.
+client::Task<LogTail> with_unstable_keys(client::ClusterClient& cluster, TopicPartition partition,
+                                         InputLog unstable, LogTail tail) {
+  for (std::int64_t offset = unstable.start; offset < unstable.end;) {
+    const Result<client::Fetched> fetched = co_await client::fetch(
+        cluster, partition, offset, {.isolation_level = client::IsolationLevel::read_uncommitted});
+    if (!fetched) co_return fetched.error();
+    if (fetched->error_code != protocol::ErrorCode::none)
+      co_return read_error("Fetch", fetched->error_code);
+    if (fetched->position <= offset) co_return Error{ErrorKind::stalled, "Fetch returns nothing"};
+    for (const protocol::Record& record : fetched->records)
+      if (std::string metadata = metadata_of_copy(record); counts_keys(metadata))
+        co_return LogTail{std::move(metadata)};
+    offset = fetched->position;
+  }
+  co_return tail;
 }
 
 }  // namespace
@@ -114,7 +145,7 @@ Result<void> CountSearch::note_unread(std::int32_t partition, const Error& error
 client::Task<CountSearch::Logs> CountSearch::list_unread_logs(std::int32_t count) {
   const asio::any_io_executor executor = co_await asio::this_coro::executor;
   const auto listing = std::make_shared<LogListing>(
-      client::OffsetLister(cluster_, client::IsolationLevel::read_committed),
+      client::OffsetLister(cluster_, client::IsolationLevel::read_uncommitted),
       client::Event(executor));
   for (TopicPartition partition{snapshots_, 0}; partition.partition < count;
        ++partition.partition) {
@@ -157,11 +188,16 @@ client::Task<void> CountSearch::read_tails(Logs& logs, std::int64_t length) {
       tail = silent_leader_error();
     else if (log.end > log.start)
       tail = co_await read_tail(*stream, log.end, cluster_.clock(), patience_ + fetch_wait_);
+    const InputLog unstable{std::max(stream->end_offset(), log.start), log.end};
     stream->suspend();
     if (tail && tail->metadata.empty() && log.end - length > log.start &&
         tail->records < records_without_copy_max)
       continue;
     logs.erase(partition);
+    // Beside running instances, most partitions have an open transaction.
+    if (tail && !counts_keys(tail->metadata) &&
+        (facts_.offsets.empty() || partition >= facts_.partitions))
+      tail = co_await with_unstable_keys(cluster_, stream->partition(), unstable, *tail);
     if (!tail) {
       if (const Result<void> noted = note_unread(partition, tail.error()); !noted) co_return noted;
       silent.insert(stream->leader().address);
@@ -169,7 +205,7 @@ client::Task<void> CountSearch::read_tails(Logs& logs, std::int64_t length) {
     }
     facts_.copies[partition] = tail->metadata;
     // The lowest partition with keys decides.
-    if (parse_committed_state(tail->metadata).value_or(CommittedState()).digest.keys == 0) continue;
+    if (!counts_keys(tail->metadata)) continue;
     logs.erase(logs.upper_bound(partition), logs.end());
     break;
   }

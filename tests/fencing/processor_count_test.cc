@@ -215,6 +215,26 @@ TEST_CASE("The earlier count is found behind a large aborted flush", "[processor
   CHECK(mentions(world.process(), committed_for(4)));
 }
 
+TEST_CASE("The earlier count is found behind another program's open transaction",
+          "[processor][count]") {
+  const auto [before, after] = GENERATE(std::pair(2, 4), std::pair(4, 2));
+  CountWorld world(-1);
+  world.use_new_input("in", before);
+  world.start();
+  client::TransactionalProducer stranger(
+      world.world->io().get_executor(), world.client,
+      {.transactional_id = "stranger", .transaction_timeout = std::chrono::minutes(10)});
+  REQUIRE(world.run(stranger.init()).ok());
+  REQUIRE(world.run(stranger.begin()).ok());
+  stranger.append({"state", before - 1}, tests::record("b", "1"));
+  REQUIRE(world.run(stranger.flush()).ok());
+  world.produce({"a=1"}, "in", before - 1);
+  world.wait();
+  REQUIRE(world.stop().empty());
+  world.use_new_input("next", after);
+  CHECK(mentions(world.process(), committed_for(before)));
+}
+
 TEST_CASE("A slow leader only delays the first takeover", "[processor][count]") {
   CountWorld world(-1);
   world.use_new_input("in", 2);
