@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "client/settings/foreign_setting.h"
 #include "client/settings/security_protocol.h"
@@ -12,12 +13,15 @@ namespace fencepost::client {
 // The new key ends at the first separator, because messages show it, and a secret may contain "=".
 Property without_first_word(Property property) {
   std::string_view rest = property.value;
-  if (rest.starts_with("-")) rest = trimmed(rest.substr(std::min(rest.find(' '), rest.size())));
+  if (property.name == "set" && rest.starts_with('-'))  // as in fish's "set -x"
+    rest = trimmed(rest.substr(std::min(rest.find(' '), rest.size())));
   if (const std::size_t end = rest.find_first_of("=: \t"); end != std::string_view::npos) {
     property.name = rest.substr(0, end);
     rest = trimmed(rest.substr(end));
     property.value =
         std::string(trimmed(rest.substr(rest.starts_with('=') || rest.starts_with(':'))));
+  } else if (rest.starts_with("--")) {
+    property.name = std::exchange(property.value, "true");
   }
   return property;
 }

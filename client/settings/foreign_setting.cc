@@ -53,11 +53,16 @@ bool ForeignSetting::has(std::string_view words) const {
 }
 
 bool ForeignSetting::is_for_other_service() const {
-  constexpr std::array services{"postgres", "postgresql", "mysql",        "mariadb",
-                                "redis",    "mongo",      "mongodb",      "mqtt",
-                                "amqp",     "rabbitmq",   "elasticsearch"};
+  constexpr std::array products{"postgres", "postgresql", "mysql",    "mariadb",       "redis",
+                                "mongo",    "mongodb",    "influxdb", "elasticsearch", "logstash",
+                                "mqtt",     "amqp",       "rabbitmq"};
+  // Debezium's Kafka clients have names such as database.history.producer.
+  constexpr std::array kinds{"database.", "db.", "smtp.", "mail.", "server.", "http."};
   return !is_for_kafka() &&
-         std::ranges::any_of(services, [this](const char* service) { return has(service); });
+         (std::ranges::any_of(products, [this](const char* product) { return has(product); }) ||
+          (!has("producer") && !has("consumer") &&
+           std::ranges::any_of(
+               kinds, [this](const char* kind) { return (name + ".").starts_with(kind); })));
 }
 
 std::vector<Setting> settings_in_braces(const Setting& setting) {

@@ -16,7 +16,7 @@ struct ForeignSetting {
   [[nodiscard]] bool has(std::string_view words) const;
   // Whether the name says that it is for a Kafka client.
   [[nodiscard]] bool is_for_kafka() const { return has("kafka") || has("mp.messaging"); }
-  // Whether it names a well-known database or message broker instead.
+  // Whether it names a database, a server or another message broker instead.
   [[nodiscard]] bool is_for_other_service() const;
 
   std::string name;   // its words in lower case, with dots between them; a vendor is "kafka"

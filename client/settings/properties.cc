@@ -119,7 +119,8 @@ Result<std::vector<Property>> parse_properties(std::string_view text) {
     value->erase(value->find_last_not_of(" \t\r\n\f") + 1);
     parents.erase(parents.upper_bound(indent), parents.end());
     const std::string& path = parents.rbegin()->second;
-    if ((value->empty() || value->starts_with('#')) && line.substr(name_end).starts_with(':'))
+    const bool opens_block = value->empty() || std::string_view("#|>").contains(value->front());
+    if (opens_block && line.substr(name_end).starts_with(':'))
       parents[indent + 1] = path + *name + ".";
     properties.push_back({first_line, *name, std::move(*value), std::move(continuations), path});
   }

@@ -122,14 +122,30 @@ Wish wish_of(const Setting& setting) {
   if (const std::optional<Wish> wish = wish_of_protocol(foreign)) return *wish;
   const std::string nouns = join(nouns_of(foreign), ".");
   const bool is_both = nouns.ends_with("kafka.security") || nouns.ends_with("kafka.secure");
-  const bool is_tls = is_both || foreign.has("ssl") || foreign.has("tls") ||
-                      has_behind_kafka(foreign, {"truststore", "keystore", "ca", "cert",
-                                                 "client.cert", "trusted.cert"});
-  const bool is_sasl =
-      is_both || foreign.has("sasl") || foreign.has("jaas.options") ||
-      has_behind_kafka(foreign, {"jaas", "auth", "iam", "scram", "username", "password", "pass",
-                                 "pwd", "secret", "api.secret", "apikey", "api.key", "oauth",
-                                 "client.password", "client.secret", "common.security"});
+  const bool is_tls = is_both || foreign.has("ssl") || foreign.has("tls") || foreign.has("mtls") ||
+                      foreign.has("truststore") || foreign.has("keystore") ||
+                      has_behind_kafka(foreign, {"ca", "cert", "client.cert", "trusted.cert"});
+  const bool is_sasl = is_both || foreign.has("sasl") || foreign.has("jaas.options") ||
+                       has_behind_kafka(foreign, {"jaas",
+                                                  "auth",
+                                                  "iam",
+                                                  "scram",
+                                                  "username",
+                                                  "password",
+                                                  "pass",
+                                                  "pwd",
+                                                  "secret",
+                                                  "api.secret",
+                                                  "apikey",
+                                                  "api.key",
+                                                  "oauth",
+                                                  "client.password",
+                                                  "client.secret",
+                                                  "common.security",
+                                                  "authentication",
+                                                  "kerberos",
+                                                  "producer.password",
+                                                  "consumer.password"});
   if (is_ours)
     return {is_tls || is_sasl || foreign.has("https") || foreign.has("java.security") ? on
                                                                                       : nothing};
@@ -186,14 +202,26 @@ void name_clients_by_address(std::vector<ShownSetting>& settings) {
   }
 }
 
+// In YAML, a secret on a line of its own looks like a key below that of the secret.
+std::string up_to_secret(const std::string& name) {
+  const std::string lower = lower_case(name);
+  std::size_t end = name.size();
+  for (const std::string_view word :
+       {"password.", "pass.", "passphrase.", "pwd.", "secret.", "key.", "token."})
+    if (const std::size_t at = lower.find(word); at != std::string::npos)
+      end = std::min(end, at + word.size() - 1);
+  return name.substr(0, end);
+}
+
 std::vector<ShownSetting> settings_to_check(const Settings& all) {
   std::vector<ShownSetting> settings;
   int document = 0;
   for (const Setting& line : all.unknown_lines()) {
     if (line.name == "---") ++document;
-    settings.push_back({line, line.name, document});
+    const std::string shown_name = up_to_secret(line.name);
+    settings.push_back({line, shown_name, document});
     for (Setting& nested : settings_in_braces(line))
-      settings.push_back({std::move(nested), line.name, document});
+      settings.push_back({std::move(nested), shown_name, document});
   }
   for (const auto& [name, setting] : all.by_name())
     if (find_key(name) != nullptr) settings.push_back({setting, name});
