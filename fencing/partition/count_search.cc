@@ -108,10 +108,11 @@ client::Task<LogTail> read_tail(client::PartitionStream& stream, std::int64_t en
 // Another program's open transaction can hide committed keys. Waiting for it would also wait for
 // the transaction of a crashed owner, which only the takeover aborts. So any copy with keys counts.
 client::Task<LogTail> with_unstable_keys(client::ClusterClient& cluster, TopicPartition partition,
-                                         InputLog unstable, LogTail tail) {
+                                         InputLog unstable, std::int32_t bytes_max, LogTail tail) {
   for (std::int64_t offset = unstable.start; offset < unstable.end;) {
     const Result<client::Fetched> fetched = co_await client::fetch(
-        cluster, partition, offset, {.isolation_level = client::IsolationLevel::read_uncommitted});
+        cluster, partition, offset,
+        {.isolation_level = client::IsolationLevel::read_uncommitted, .bytes_max = bytes_max});
     if (!fetched) co_return fetched.error();
     if (fetched->error_code != protocol::ErrorCode::none)
       co_return read_error("Fetch", fetched->error_code);
@@ -133,6 +134,8 @@ CountSearch::CountSearch(client::ClusterClient& cluster, client::Fetcher& fetche
       group_id_(options.owner.group_id),
       snapshots_(options.owner.snapshots.topic),
       fetch_wait_(options.fetch_wait),
+      fetch_bytes_max_(
+          std::min(options.owner.recovery.fetch_bytes_max, options.fetcher.response_bytes_max)),
       facts_{.input = options.owner.input.topic} {}
 
 Result<void> CountSearch::note_unread(std::int32_t partition, const Error& error) {
@@ -197,7 +200,8 @@ client::Task<void> CountSearch::read_tails(Logs& logs, std::int64_t length) {
     // Beside running instances, most partitions have an open transaction.
     if (tail && !counts_keys(tail->metadata) &&
         (facts_.offsets.empty() || partition >= facts_.partitions))
-      tail = co_await with_unstable_keys(cluster_, stream->partition(), unstable, *tail);
+      tail = co_await with_unstable_keys(cluster_, stream->partition(), unstable, fetch_bytes_max_,
+                                         *tail);
     if (!tail) {
       if (const Result<void> noted = note_unread(partition, tail.error()); !noted) co_return noted;
       silent.insert(stream->leader().address);

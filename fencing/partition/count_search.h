@@ -38,6 +38,7 @@ class CountSearch {
   std::string group_id_;
   std::string snapshots_;
   Duration fetch_wait_;
+  std::int32_t fetch_bytes_max_;
   Duration patience_{};  // with a leader
   CountFacts facts_;
 };
