@@ -197,9 +197,8 @@ client::Task<void> CountSearch::read_tails(Logs& logs, std::int64_t length) {
         tail->records < records_without_copy_max)
       continue;
     logs.erase(partition);
-    // Beside running instances, most partitions have an open transaction.
-    if (tail && !counts_keys(tail->metadata) &&
-        (facts_.offsets.empty() || partition >= facts_.partitions))
+    // A hidden flush has a record and a marker, behind the record of the open transaction.
+    if (tail && !counts_keys(tail->metadata) && unstable.end - unstable.start > 2)
       tail = co_await with_unstable_keys(cluster_, stream->partition(), unstable, fetch_bytes_max_,
                                          *tail);
     if (!tail) {

@@ -218,7 +218,11 @@ TEST_CASE("The earlier count is found behind a large aborted flush", "[processor
 TEST_CASE("The earlier count is found behind another program's open transaction",
           "[processor][count]") {
   const auto [before, after] = GENERATE(std::pair(2, 4), std::pair(4, 2));
+  const bool returns = GENERATE(false, true);
   CountWorld world(-1);
+  world.use_new_input("next", after);
+  if (returns) world.produce_to_all("a=-", after);
+  if (returns) world.run_for_a_while();
   world.use_new_input("in", before);
   world.start();
   client::TransactionalProducer stranger(
@@ -231,7 +235,7 @@ TEST_CASE("The earlier count is found behind another program's open transaction"
   world.produce({"a=1"}, "in", before - 1);
   world.wait();
   REQUIRE(world.stop().empty());
-  world.use_new_input("next", after);
+  world.options.input = "next";
   CHECK(mentions(world.process(), committed_for(before)));
 }
 
