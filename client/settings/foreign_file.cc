@@ -38,6 +38,11 @@ Setting unknown_line(const Property& property, const Property* next, const std::
   }
   const ForeignSetting owner({section, "", ""});
   if (owner.is_for_kafka() || owner.is_for_other_service()) line.parents.insert(0, section);
+  // A value on a line of its own.
+  if (!is_listed && !line.has_separator && !property.parents.empty())
+    return {line.parents.substr(0, line.parents.size() - 1),
+            std::string(trimmed(line.name + " " + line.value)),
+            {}};
   Setting own{line.name, line.value, {}};
   Setting nested{line.parents + line.name, line.value, {}};
   const bool says_enough = line.name.find_first_of("._-") != std::string::npos &&

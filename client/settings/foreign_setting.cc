@@ -53,9 +53,9 @@ bool ForeignSetting::has(std::string_view words) const {
 }
 
 bool ForeignSetting::is_for_other_service() const {
-  constexpr std::array products{"postgres", "postgresql", "mysql",    "mariadb",       "redis",
-                                "mongo",    "mongodb",    "influxdb", "elasticsearch", "logstash",
-                                "mqtt",     "amqp",       "rabbitmq"};
+  constexpr std::array products{"postgres", "postgresql", "mysql",     "mariadb",  "redis",
+                                "mongo",    "mongodb",    "cassandra", "influxdb", "elasticsearch",
+                                "logstash", "mqtt",       "amqp",      "rabbitmq"};
   // Debezium's Kafka clients have names such as database.history.producer.
   constexpr std::array kinds{"database.", "db.", "smtp.", "mail.", "server.", "http."};
   return !is_for_kafka() &&

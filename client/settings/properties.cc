@@ -111,7 +111,8 @@ Result<std::vector<Property>> parse_properties(std::string_view text) {
     line.append(part);
     const std::size_t name_end = end_of_name(line);
     std::string_view rest = without_indent(std::string_view(line).substr(name_end));
-    if (rest.starts_with('=') || rest.starts_with(':')) rest = without_indent(rest.substr(1));
+    const bool has_separator = rest.starts_with('=') || rest.starts_with(':');
+    if (has_separator) rest = without_indent(rest.substr(1));
     const std::optional<std::string> name = unescaped(std::string_view(line).substr(0, name_end));
     std::optional<std::string> value = unescaped(rest);
     if (!name.has_value() || !value.has_value())
@@ -122,7 +123,8 @@ Result<std::vector<Property>> parse_properties(std::string_view text) {
     const bool opens_block = value->empty() || std::string_view("#|>").contains(value->front());
     if (opens_block && line.substr(name_end).starts_with(':'))
       parents[indent + 1] = path + *name + ".";
-    properties.push_back({first_line, *name, std::move(*value), std::move(continuations), path});
+    properties.push_back(
+        {first_line, *name, std::move(*value), std::move(continuations), path, has_separator});
   }
   return properties;
 }

@@ -15,7 +15,8 @@ struct Property {
   std::string name;
   std::string value;                            // without the white space around it
   std::vector<std::string> continuations = {};  // its further lines, as they are written
-  std::string parents = {};  // "a.b." if it is indented below "a:" and "b:", as in YAML
+  std::string parents = {};   // "a.b." if it is indented below "a:" and "b:", as in YAML
+  bool has_separator = true;  // '=' or ':' follows the name
 };
 
 // The properties in the order of the text. '#' and '!' begin comments; an odd number of '\' at the

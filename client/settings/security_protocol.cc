@@ -87,11 +87,11 @@ bool has_our_sasl_key(const ForeignSetting& foreign) {
 // Other prefixes are those of other components, such as schema.registry and server.
 bool is_about_kafka(const ForeignSetting& foreign) {
   // The name of a topic or a group, as in KAFKA_AUTH_TOPIC.
-  if (foreign.name.ends_with(".topic") || foreign.name.ends_with(".group.id") ||
-      foreign.has("kafka.topic"))
+  if (foreign.name.ends_with(".topic") || foreign.name.ends_with(".topic.name") ||
+      foreign.name.ends_with(".group.id") || foreign.has("kafka.topic"))
     return false;
   if ((foreign.has("registry") && !foreign.has("registry.kafka")) ||
-      is_one_of(foreign.name, {"ssl.cert.file", "ssl.cert.dir"}))
+      foreign.has("listeners.https") || is_one_of(foreign.name, {"ssl.cert.file", "ssl.cert.dir"}))
     return false;
   if (foreign.is_for_kafka() || has_our_sasl_key(foreign)) return true;
   if (foreign.is_for_other_service()) return false;
@@ -207,7 +207,8 @@ std::string up_to_secret(const std::string& name) {
   const std::string lower = lower_case(name);
   std::size_t end = name.size();
   for (const std::string_view word :
-       {"password.", "pass.", "passphrase.", "pwd.", "secret.", "key.", "token."})
+       {"password.", "pass.", "passphrase.", "pwd.", "secret.", "key.", "token.", "passwords.",
+        "credential.", "credentials.", "jaas.config."})
     if (const std::size_t at = lower.find(word); at != std::string::npos)
       end = std::min(end, at + word.size() - 1);
   return name.substr(0, end);
@@ -224,7 +225,8 @@ std::vector<ShownSetting> settings_to_check(const Settings& all) {
       settings.push_back({std::move(nested), shown_name, document});
   }
   for (const auto& [name, setting] : all.by_name())
-    if (find_key(name) != nullptr) settings.push_back({setting, name});
+    if (find_key(name) != nullptr && !name.starts_with("config.providers"))
+      settings.push_back({setting, name});
   name_clients_by_address(settings);
   return settings;
 }
