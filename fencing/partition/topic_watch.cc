@@ -169,24 +169,23 @@ client::Task<void> TopicWatch::check_count(const Uuid& input_id, PartitionCounts
   const Result<CountVerdict> verdict = co_await count_search_.judge(input_id, counts, progress);
   if (!verdict) co_return verdict.error();
   count_check_ = verdict->check;
-  if (count_check_ != CountCheck::moves_keys && count_check_ != CountCheck::unknown)
-    co_return Result<void>();
-  ProcessorEvent event{EventCause::added_partitions, verdict->reason};
-  if (on_added_partitions_ == AddedPartitions::warn) {
-    count_check_ = count_check_ == CountCheck::unknown ? CountCheck::assumed : CountCheck::accepted;
-    log_(LogLevel::warning, to_string(event));
-    on_event_(event);
-    co_return Result<void>();
-  }
-  if (count_check_ == CountCheck::unknown)
+  const bool refuses = on_added_partitions_ == AddedPartitions::refuse;
+  if (count_check_ == CountCheck::unknown && refuses)
     co_return Error{ErrorKind::stalled,
                     verdict->reason +
                         "; nothing is folded until that is known. If the input has as many "
                         "partitions as before, you can run once with the policy "
                         "on_added_partitions set to warn instead"};
-  event.action = EventAction::refused;
-  refusal_ = event;
-  co_return Error{ErrorKind::refused, to_string(event)};
+  if (count_check_ == CountCheck::unknown) count_check_ = CountCheck::assumed;
+  if (count_check_ != CountCheck::moves_keys) co_return Result<void>();
+  if (refuses) {
+    refusal_ = ProcessorEvent{EventCause::added_partitions, verdict->reason, EventAction::refused};
+    co_return Error{ErrorKind::refused, to_string(*refusal_)};
+  }
+  count_check_ = CountCheck::accepted;
+  log_(LogLevel::warning, verdict->reason);
+  on_event_({EventCause::added_partitions, verdict->reason});
+  co_return Result<void>();
 }
 
 client::Task<void> TopicWatch::handle_growth(PartitionCounts& counts, std::int32_t before) {

@@ -54,6 +54,16 @@ struct CountWorld : ProcessorWorld {
       REQUIRE(run(tool.offset_commit({{{options.input, partition}, 0}})).ok());
     options.settings.emplace_back("state.adopt=moved");
   }
+  void write_uncommitted(int partition, int records, bool aborts) {
+    client::TransactionalProducer stranger(
+        world->io().get_executor(), client,
+        {.transactional_id = "stranger", .transaction_timeout = std::chrono::minutes(10)});
+    REQUIRE(run(stranger.init()).ok());
+    REQUIRE(run(stranger.begin()).ok());
+    for (; records > 0; --records) stranger.append({"state", partition}, tests::record("b", "1"));
+    REQUIRE(run(stranger.flush()).ok());
+    if (aborts) REQUIRE(run(stranger.abort()).ok());
+  }
   void begin(Outage outage) {
     if (outage == Outage::crashed) brokers().crash(3, minibroker::sim::Unsynced::kept, now());
     if (outage == Outage::paused) brokers().pause(3, now());
@@ -199,18 +209,26 @@ TEST_CASE("A new service restarts before its first record, beside an offline sna
   CHECK(world.folds == 3);
 }
 
+TEST_CASE("The policy warn neither waits for an offline partition nor calls it growth",
+          "[processor][count]") {
+  CountWorld world(3);
+  world.use_new_input("in", 4);
+  world.write_uncommitted(0, 1, true);  // as a takeover does
+  world.begin(Outage::crashed);
+  world.produce({"a=1"});
+  const bool warns = GENERATE(false, true);
+  if (warns) world.options.safety.on_added_partitions = AddedPartitions::warn;
+  world.start();
+  CHECK(world.folds == (warns ? 1 : 0));
+  CHECK(world.warnings.contains("committed for") == !warns);
+}
+
 TEST_CASE("The earlier count is found behind a large aborted flush", "[processor][count]") {
   CountWorld world(-1);
   world.use_new_input("in", 4);
   world.produce({"a=1"}, "in", 3);
   world.run_for_a_while();
-  client::TransactionalProducer crashed(world.world->io().get_executor(), world.client,
-                                        {.transactional_id = "crashed"});
-  REQUIRE(world.run(crashed.init()).ok());
-  REQUIRE(world.run(crashed.begin()).ok());
-  for (int key = 0; key < 20'000; ++key) crashed.append({"state", 3}, tests::record("b", "1"));
-  REQUIRE(world.run(crashed.flush()).ok());
-  REQUIRE(world.run(crashed.abort()).ok());
+  world.write_uncommitted(3, 20'000, true);
   world.use_new_input("next", 2);
   CHECK(mentions(world.process(), committed_for(4)));
 }
@@ -225,13 +243,7 @@ TEST_CASE("The earlier count is found behind another program's open transaction"
   if (returns) world.run_for_a_while();
   world.use_new_input("in", before);
   world.start();
-  client::TransactionalProducer stranger(
-      world.world->io().get_executor(), world.client,
-      {.transactional_id = "stranger", .transaction_timeout = std::chrono::minutes(10)});
-  REQUIRE(world.run(stranger.init()).ok());
-  REQUIRE(world.run(stranger.begin()).ok());
-  stranger.append({"state", before - 1}, tests::record("b", "1"));
-  REQUIRE(world.run(stranger.flush()).ok());
+  world.write_uncommitted(before - 1, 1, false);
   world.produce({"a=1"}, "in", before - 1);
   world.wait();
   REQUIRE(world.stop().empty());
