@@ -17,18 +17,20 @@ Property without_first_word(Property property) {
     rest = trimmed(rest.substr(std::min(rest.find(' '), rest.size())));
   if (const std::size_t end = rest.find_first_of("=: \t"); end != std::string_view::npos) {
     property.name = rest.substr(0, end);
+    property.has_separator = true;
     rest = trimmed(rest.substr(end));
     property.value =
         std::string(trimmed(rest.substr(rest.starts_with('=') || rest.starts_with(':'))));
   } else if (rest.starts_with("--")) {
-    property.name = std::exchange(property.value, "true");
+    property.name = std::exchange(property.value, "");
   }
   return property;
 }
 
 // In YAML, a name needs its parents, unless it says enough without them, as ssl_cafile does. The
 // section of an INI file counts if it says whose settings follow.
-Setting unknown_line(const Property& property, const Property* next, const std::string& section) {
+std::vector<Setting> readings_of(const Property& property, const Property* next,
+                                 const std::string& section) {
   const bool is_listed = property.name == "-" || property.name == "ENV" || property.name == "set";
   Property line = is_listed ? without_first_word(property) : property;
   // A variable in a Kubernetes manifest.
@@ -38,17 +40,18 @@ Setting unknown_line(const Property& property, const Property* next, const std::
   }
   const ForeignSetting owner({section, "", ""});
   if (owner.is_for_kafka() || owner.is_for_other_service()) line.parents.insert(0, section);
-  // A value on a line of its own.
-  if (!is_listed && !line.has_separator && !property.parents.empty())
-    return {line.parents.substr(0, line.parents.size() - 1),
-            std::string(trimmed(line.name + " " + line.value)),
-            {}};
-  Setting own{line.name, line.value, {}};
-  Setting nested{line.parents + line.name, line.value, {}};
+  const bool is_flag = line.name.starts_with("--") && line.value.empty() && !line.has_separator;
+  Setting own{line.name, is_flag ? "true" : line.value, line.name};
+  Setting nested{line.parents + line.name, own.value, line.parents + line.name};
   const bool says_enough = line.name.find_first_of("._-") != std::string::npos &&
                            asks_for_security(own) && !asks_for_security(nested) &&
                            !ForeignSetting(nested).is_for_other_service();
-  return says_enough ? std::move(own) : std::move(nested);
+  Setting named = says_enough ? std::move(own) : std::move(nested);
+  if (is_listed || line.has_separator || property.parents.empty()) return {std::move(named)};
+  // The line is its parent's value, perhaps a secret, or a setting of a file in that value.
+  const std::string parent = line.parents.substr(0, line.parents.size() - 1);
+  named.origin = parent;
+  return {{parent, std::string(trimmed(line.name + " " + line.value)), parent}, std::move(named)};
 }
 
 std::string_view foreign_format(const Property& first) {

@@ -14,9 +14,10 @@ namespace fencepost::client {
 // Drops a word before an assignment, such as "export", which would otherwise be the key.
 Property without_first_word(Property property);
 
-// A line with an unknown key, under its full name. `next` is the following line, or null, and
-// `section` the last "[name]" before it.
-Setting unknown_line(const Property& property, const Property* next, const std::string& section);
+// The settings that a line with an unknown key may stand for. The origin of each is the name that a
+// message may show. `next` is the following line, or null, and `section` the last "[name]" before.
+std::vector<Setting> readings_of(const Property& property, const Property* next,
+                                 const std::string& section);
 
 // "JSON" or "XML" if a file in that format begins with this line; otherwise empty.
 std::string_view foreign_format(const Property& first);

@@ -176,26 +176,28 @@ struct ShownSetting {
   int document = 0;  // of a YAML file, where each may be a profile
 };
 
-// Beside dst.brokers, dst.tls and dst.password are for Kafka too, but dst.database.ssl is not.
+// Beside dst.brokers, dst.tls and dst.password are for Kafka too, but dst.database.ssl is not. Only
+// Kafka has bootstrap servers, so the prefix may then name another service, as a connector's does.
 void name_clients_by_address(std::vector<ShownSetting>& settings) {
   std::set<std::string> clients;
   for (const ShownSetting& it : settings) {
-    const std::string name = "." + ForeignSetting(it.setting).name;
+    const ForeignSetting foreign(it.setting);
+    const std::string name = "." + foreign.name;
     for (const std::string_view key : {".bootstrap.servers", ".bootstrap.server", ".brokers"})
-      if (name.ends_with(key) && find_key(it.setting.name) == nullptr)
+      if (name.ends_with(key) && find_key(it.setting.name) == nullptr &&
+          (key != ".brokers" || !foreign.is_for_other_service()))
         clients.insert(name.substr(0, name.size() - key.size() + 1));
   }
   for (ShownSetting& it : settings) {
     const ForeignSetting foreign(it.setting);
-    if (foreign.is_for_kafka() || foreign.is_for_other_service() ||
-        find_key(it.setting.name) != nullptr)
-      continue;
+    if (foreign.is_for_kafka() || find_key(it.setting.name) != nullptr) continue;
     const std::string name = "." + foreign.name;
     std::string prefix = ".";
     for (const std::string& word : split_at(foreign.name, '.')) {
       if (clients.contains(prefix) &&
           (is_switch_word(word) ||
-           is_one_of(word, {"use", "enable", "username", "password", "api"})))
+           is_one_of(word, {"use", "enable", "username", "password", "api"})) &&
+          !ForeignSetting({name.substr(prefix.size()), "", ""}).is_for_other_service())
         it.setting.name = prefix + "kafka." + name.substr(prefix.size());
       prefix += word + ".";
     }
@@ -219,7 +221,7 @@ std::vector<ShownSetting> settings_to_check(const Settings& all) {
   int document = 0;
   for (const Setting& line : all.unknown_lines()) {
     if (line.name == "---") ++document;
-    const std::string shown_name = up_to_secret(line.name);
+    const std::string shown_name = up_to_secret(line.origin);
     settings.push_back({line, shown_name, document});
     for (Setting& nested : settings_in_braces(line))
       settings.push_back({std::move(nested), shown_name, document});

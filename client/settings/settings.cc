@@ -77,6 +77,7 @@ Result<void> Settings::read_properties(std::string_view text, const std::string&
     return invalid_argument(source + "line " + std::to_string(other->line) +
                             ": a second profile or client has another security.protocol; copy the "
                             "settings of one of them to a properties file");
+  const SettingKey* addresses = find_key("bootstrap.servers");
   std::string section;
   for (Property& property : *properties) {
     const Property* next = &property == &properties->back() ? nullptr : &property + 1;
@@ -91,8 +92,8 @@ Result<void> Settings::read_properties(std::string_view text, const std::string&
           "the backslash at its end makes the next setting a part of its value; remove it, write "
           "\\\\ for a real one, or join the lines if they are one value");
     const SettingKey* key = find_key(property.name);
-    if (key == nullptr) unknown_lines_.push_back(unknown_line(property, next, section));
-    if (key == find_key("bootstrap.servers")) addresses_in_files_ += property.value + ",";
+    if (key == nullptr) unknown_lines_.append_range(readings_of(property, next, section));
+    if (key == addresses) addresses_in_files_ += property.value + ",";
     put(property.name, property.value, origin);
   }
   return {};

@@ -279,6 +279,37 @@ TEST_CASE("A request for security counts in YAML, and in any profile", "[setting
   }
 }
 
+TEST_CASE("A request for security counts in a file inside a YAML file", "[settings]") {
+  for (const std::string line :
+       {"export KAFKA_SASL_PASSWORD=s3cret", "rdkafka.security.protocol SASL_SSL",
+        "ssl_ca_cert /ca.pem", "--kafka-sasl-password s3cret", "--tls.enabled",
+        "KAFKA_PASSWORD s3cret", "sasl_over_ssl true"}) {
+    CAPTURE(line);
+    for (const std::string above : {"", "data:\n  a: |\n    ", "data:\n  a: >-\n    b c\n    "}) {
+      CAPTURE(above);
+      const std::string refusal = configured_by(above + line).connection().error().text;
+      CHECK(refusal.contains("in spite of "));
+      CHECK_FALSE(refusal.contains("s3cret"));
+    }
+  }
+  for (const char* line : {"export KAFKA_SSL=false", "--tls.enabled false", "We do not use TLS.",
+                           "rdkafka.security.protocol PLAINTEXT", "ssl_s3cret"}) {
+    CAPTURE(line);
+    CHECK(configured_by(std::string("data:\n  a: |\n    ") + line).connection().ok());
+  }
+}
+
+TEST_CASE("The name of another service does not hide a client with bootstrap servers",
+          "[settings]") {
+  for (const std::string service : {"connect-cassandra", "debezium-postgres", "db"}) {
+    CAPTURE(service);
+    const std::string file = service + ":\n  environment:\n    BOOTSTRAP_SERVERS: a:1\n    ";
+    CHECK_FALSE(configured_by(file + "SSL_TRUSTSTORE_LOCATION: a").connection().ok());
+    CHECK(configured_by(file + "POSTGRES_SSL: true").connection().ok());
+    CHECK(configured_by(file + "USE_REDIS_SSL: true").connection().ok());
+  }
+}
+
 TEST_CASE("The prefix of an address in a file counts after another address replaces it",
           "[settings]") {
   Configuration configuration = configured_by("bootstrap.servers=SSL://a:9093");
