@@ -176,7 +176,10 @@ client::Task<void> TopicWatch::check_count(const Uuid& input_id, PartitionCounts
                         "; nothing is folded until that is known. If the input has as many "
                         "partitions as before, you can run once with the policy "
                         "on_added_partitions set to warn instead"};
-  if (count_check_ == CountCheck::unknown) count_check_ = CountCheck::assumed;
+  if (count_check_ == CountCheck::unknown) {
+    log_(LogLevel::warning, verdict->reason + "; going on, because on_added_partitions is warn");
+    count_check_ = CountCheck::assumed;
+  }
   if (count_check_ != CountCheck::moves_keys) co_return Result<void>();
   if (refuses) {
     refusal_ = ProcessorEvent{EventCause::added_partitions, verdict->reason, EventAction::refused};

@@ -211,6 +211,7 @@ TEST_CASE("A new service restarts before its first record, beside an offline sna
 
 TEST_CASE("The policy warn neither waits for an offline partition nor calls it growth",
           "[processor][count]") {
+  int growths = 0;
   CountWorld world(3);
   world.use_new_input("in", 4);
   world.write_uncommitted(0, 1, true);  // as a takeover does
@@ -218,9 +219,15 @@ TEST_CASE("The policy warn neither waits for an offline partition nor calls it g
   world.produce({"a=1"});
   const bool warns = GENERATE(false, true);
   if (warns) world.options.safety.on_added_partitions = AddedPartitions::warn;
-  world.start();
+  ProcessorSettings settings = world.resolved();
+  settings.processor.task.on_event = [&growths](const ProcessorEvent& event) {
+    if (event.cause == EventCause::added_partitions) ++growths;
+  };
+  world.host.emplace(*world.world, settings, simulation::WireTap(), world.step_cost);
+  world.wait();
   CHECK(world.folds == (warns ? 1 : 0));
-  CHECK(world.warnings.contains("committed for") == !warns);
+  CHECK(mentions(world.warnings, "cannot tell whether the state was committed for"));
+  CHECK(growths == 0);
 }
 
 TEST_CASE("The earlier count is found behind a large aborted flush", "[processor][count]") {
