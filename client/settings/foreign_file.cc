@@ -54,12 +54,18 @@ std::vector<Setting> readings_of(const Property& property, const Property* next,
   return {{parent, std::string(trimmed(line.name + " " + line.value)), parent}, std::move(named)};
 }
 
-std::string_view foreign_format(const Property& first) {
-  const std::string_view name = first.name;
+std::string_view foreign_format(const std::vector<Property>& properties) {
+  const std::string_view name = properties.front().name;
   if (name.starts_with('<') && !name.starts_with("<%")) return "XML";
   // A template begins with "{{", "{%" or "{#", and an INI file with "[name]".
   const bool is_object = name == "{" || name.starts_with("{\"");
-  return is_object || name == "[" || name.starts_with("[{") ? "JSON" : "";
+  if (is_object || name == "[" || name.starts_with("[{")) return "JSON";
+  // A line with one of our keys applies at any depth.
+  const auto is_nested = [](const Property& it) { return !it.parents.empty(); };
+  const auto is_ours = [](const Property& it) { return find_key(it.name) != nullptr; };
+  const bool is_unread_yaml =
+      std::ranges::any_of(properties, is_nested) && std::ranges::none_of(properties, is_ours);
+  return is_unread_yaml ? "YAML" : "";
 }
 
 const Property* second_protocol(const std::vector<Property>& properties) {

@@ -19,8 +19,9 @@ Property without_first_word(Property property);
 std::vector<Setting> readings_of(const Property& property, const Property* next,
                                  const std::string& section);
 
-// "JSON" or "XML" if a file in that format begins with this line; otherwise empty.
-std::string_view foreign_format(const Property& first);
+// "JSON", "XML" or "YAML" if these lines, at least one, are a file in that format of which nothing
+// would apply; otherwise empty.
+std::string_view foreign_format(const std::vector<Property>& properties);
 
 // A second value of security.protocol in a YAML or INI file, where the last one need not be the one
 // that is meant; null without one.

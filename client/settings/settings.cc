@@ -69,7 +69,7 @@ Result<void> Settings::read_properties(std::string_view text, const std::string&
   Result<std::vector<Property>> properties = parse_properties(text);
   if (!properties) return invalid_argument(source + properties.error().text);
   if (properties->empty()) return {};
-  if (const std::string format(foreign_format(properties->front())); !format.empty())
+  if (const std::string format(foreign_format(*properties)); !format.empty())
     return invalid_argument(
         source + "line " + std::to_string(properties->front().line) + ": settings in " + format +
         " would have no effect; write each on a line of its own, as name=value");

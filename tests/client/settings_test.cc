@@ -23,6 +23,11 @@ Configuration configured_by(std::string_view text) {
   return configuration;
 }
 
+// A YAML file is read only if it has one of our keys.
+Configuration with_client_id(const std::string& text) {
+  return configured_by(text + "\nclient.id=a");
+}
+
 }  // namespace
 
 TEST_CASE("Text is decoded from every encoding and line end that editors save", "[settings]") {
@@ -222,7 +227,7 @@ TEST_CASE("A setting that turns security off, or is not for Kafka, is no request
         "bootstrap.servers=a:1\npassword=a",
         "kafka:\n  brokers: a:1\ndatabase:\n  ssl: true",
         "producer.security.protocol=PLAINTEXT"})
-    CHECK(configured_by(harmless).connection().ok());
+    CHECK(with_client_id(harmless).connection().ok());
   for (const char* other : {"KAFKA_SASL_MECHANISM=PLAIN", "ssl.ca.location=a", "KAFKA_TLS=on"})
     CHECK_FALSE(configured_by(std::string("KAFKA_SSL=false\n") + other).connection().ok());
 }
@@ -274,7 +279,7 @@ TEST_CASE("A request for security counts in YAML, and in any profile", "[setting
            {"BOOTSTRAP_SERVERS=a:1\nAPI_SECRET=a", "API_SECRET"},
            {"a=\n  ssl_cafile=b", "ssl_cafile"}}) {
     CAPTURE(file);
-    CHECK(configured_by(file).connection().error().text.find("in spite of " + name + ";") !=
+    CHECK(with_client_id(file).connection().error().text.find("in spite of " + name + ";") !=
           std::string::npos);
   }
 }
@@ -287,7 +292,7 @@ TEST_CASE("A request for security counts in a file inside a YAML file", "[settin
     CAPTURE(line);
     for (const std::string above : {"", "data:\n  a: |\n    ", "data:\n  a: >-\n    b c\n    "}) {
       CAPTURE(above);
-      const std::string refusal = configured_by(above + line).connection().error().text;
+      const std::string refusal = with_client_id(above + line).connection().error().text;
       CHECK(refusal.contains("in spite of "));
       CHECK_FALSE(refusal.contains("s3cret"));
     }
@@ -295,7 +300,7 @@ TEST_CASE("A request for security counts in a file inside a YAML file", "[settin
   for (const char* line : {"export KAFKA_SSL=false", "--tls.enabled false", "We do not use TLS.",
                            "rdkafka.security.protocol PLAINTEXT", "ssl_s3cret"}) {
     CAPTURE(line);
-    CHECK(configured_by(std::string("data:\n  a: |\n    ") + line).connection().ok());
+    CHECK(with_client_id(std::string("data:\n  a: |\n    ") + line).connection().ok());
   }
 }
 
@@ -304,9 +309,9 @@ TEST_CASE("The name of another service does not hide a client with bootstrap ser
   for (const std::string service : {"connect-cassandra", "debezium-postgres", "db"}) {
     CAPTURE(service);
     const std::string file = service + ":\n  environment:\n    BOOTSTRAP_SERVERS: a:1\n    ";
-    CHECK_FALSE(configured_by(file + "SSL_TRUSTSTORE_LOCATION: a").connection().ok());
-    CHECK(configured_by(file + "POSTGRES_SSL: true").connection().ok());
-    CHECK(configured_by(file + "USE_REDIS_SSL: true").connection().ok());
+    CHECK_FALSE(with_client_id(file + "SSL_TRUSTSTORE_LOCATION: a").connection().ok());
+    CHECK(with_client_id(file + "POSTGRES_SSL: true").connection().ok());
+    CHECK(with_client_id(file + "USE_REDIS_SSL: true").connection().ok());
   }
 }
 
@@ -319,14 +324,24 @@ TEST_CASE("The prefix of an address in a file counts after another address repla
   CHECK(configuration.connection().ok());
 }
 
-TEST_CASE("A file in JSON or XML is refused, because none of its settings would apply",
+TEST_CASE("A file in JSON, XML or YAML is refused if none of its settings would apply",
           "[settings]") {
   Configuration configuration;
   const auto read = configuration.read_properties(
       GENERATE(R"({"clientId":"a","ssl":true})", "  {\n  \"enable.auto.commit\": false\n}\n",
-               R"([{"ssl":true}])", "<?xml version=\"1.0\"?>\n<properties/>"));
+               R"([{"ssl":true}])", "<?xml version=\"1.0\"?>\n<properties/>",
+               "exporter:\n  command: [\"--tls.enabled\"]", "command:\n  - \"--tls.enabled\"",
+               "data:\n  client.properties: \"acks=all\\nsasl.mechanism=PLAIN\"",
+               "spring:\n  kafka:\n    bootstrap-servers: a:1"));
   REQUIRE_FALSE(read.ok());
   CHECK(read.error().text.starts_with("line 1: settings in "));
+}
+
+TEST_CASE("Indented lines and colons alone do not make a file YAML", "[settings]") {
+  CHECK(configured_by(GENERATE("kafka:\n  acks: all", "metric.reporters: a\n  b: c",
+                               "metric.reporters=\n  b=c", "client.id:\n  b: c"))
+            .connection()
+            .ok());
 }
 
 TEST_CASE("The last profile of a file does not choose the security protocol", "[settings]") {
