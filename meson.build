@@ -62,6 +62,9 @@ one_unit = get_option('unity_size') < 60 ? [] : ['unity_size=1000']
 if meson.is_subproject()  # the unity options are the parent's
   one_unit = ['unity=on', 'unity_size=1000']
 endif
+# For generated sources. A unit would include them by their absolute paths, and Ninja would notice
+# a change one build too late.
+no_unity = ['unity=off']
 is_release = get_option('optimization') == '3'
 hardly_optimised = one_unit + (is_release ? ['optimization=1'] : [])
 # Lets GCC inline the functions of a position-independent library. It is not for fencing/ and client/,
@@ -125,12 +128,12 @@ subdir('tools')
 version_source = vcs_tag(input: 'tools/commands/version.cc.in', output: 'version.cc',
   command: ['git', '-C', meson.project_source_root(), '--git-dir=.git', 'describe', '--always',
     '--dirty', '--exclude=*'], fallback: 'unknown')
-version_lib = static_library('version', version_source,
+version_lib = static_library('version', version_source, override_options: no_unity,
   cpp_args: '-DFENCEPOST_QUICK=@0@'.format(get_option('quick')))
 if get_option('quick')
   subdir('tools/packaging/quick')
-  executable('fencepost', link_whole: quick_libs, link_with: [asio_lib, version_lib],
-    dependencies: quick_dependencies)
+  executable('fencepost', link_whole: quick_libs, dependencies: quick_dependencies,
+    link_with: [asio_lib, version_lib, course_assets_lib, built_in_lib])
   subdir_done()
 endif
 tools_dependencies += declare_dependency(link_with: version_lib)

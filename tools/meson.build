@@ -104,7 +104,7 @@ subdir('conform')
 command_parts_dependencies = [scenario, fencing_example, httplib,
   dependency('CLI11', version: oldest['CLI11']), dependency('libzip', version: oldest['libzip'])]
 command_parts = declare_dependency(dependencies: command_parts_dependencies,
-  link_with: static_library('command_parts', command_parts_sources,
+  link_with: static_library('command_parts', command_parts_sources, link_with: course_assets_lib,
     cpp_args: cold + (get_option('b_sanitize') == 'none' ? [] : ['-DFENCEPOST_SANITIZED']),
     dependencies: command_parts_dependencies, override_options: hardly_optimised))
 
