@@ -72,7 +72,8 @@ Result<void> Settings::read_properties(std::string_view text, const std::string&
   if (const std::string format(foreign_format(*properties)); !format.empty())
     return invalid_argument(
         source + "line " + std::to_string(properties->front().line) + ": settings in " + format +
-        " would have no effect; write each on a line of its own, as name=value");
+        " would have no effect; use a properties file with Kafka's own keys, such as "
+        "bootstrap.servers=HOST:PORT, and security.protocol for TLS or SASL");
   if (const Property* other = second_protocol(*properties))
     return invalid_argument(source + "line " + std::to_string(other->line) +
                             ": a second profile or client has another security.protocol; copy the "

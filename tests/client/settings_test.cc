@@ -335,6 +335,7 @@ TEST_CASE("A file in JSON, XML or YAML is refused if none of its settings would 
                "spring:\n  kafka:\n    bootstrap-servers: a:1"));
   REQUIRE_FALSE(read.ok());
   CHECK(read.error().text.starts_with("line 1: settings in "));
+  CHECK(read.error().text.contains("security.protocol"));
 }
 
 TEST_CASE("Indented lines and colons alone do not make a file YAML", "[settings]") {
