@@ -3,7 +3,9 @@
 #include <httplib.h>
 
 #include <algorithm>
+#include <cctype>
 #include <condition_variable>
+#include <format>
 #include <future>
 #include <memory>
 #include <mutex>
@@ -57,10 +59,17 @@ void send_path_as_given(auto& http) {
     http.set_url_encode(false);
 }
 
-// The only public encoder that all releases have writes a whole query.
+// The only encoder that all releases of httplib have is for queries, and newer ones let it keep
+// ':', which would end the client id in a Basic header.
 std::string form_encoded(const std::string& text) {
-  const std::string query = httplib::append_query_params("", {{"name", text}});
-  return query.substr(query.find('=') + 1);
+  std::string encoded;
+  for (const char letter : text) {
+    const auto byte = static_cast<unsigned char>(letter);
+    const bool is_safe =
+        (byte < 128 && std::isalnum(byte) != 0) || std::string_view("-_.!~*'()").contains(letter);
+    encoded += is_safe ? std::string(1, letter) : std::format("%{:02X}", byte);
+  }
+  return encoded;
 }
 
 Result<std::unique_ptr<httplib::ClientImpl>> make_http_client(const TokenEndpoint& endpoint,

@@ -15,7 +15,7 @@ from urllib.parse import parse_qs, quote
 
 from cluster_process import connect, frame, read_frame
 
-SECRET = "client+s3cret/"
+SECRET = "client+s3cret/:"
 SCOPE = "kafka a&b"
 SASL_HANDSHAKE, SASL_AUTHENTICATE, SASL_AUTHENTICATION_FAILED = 17, 36, 58
 
