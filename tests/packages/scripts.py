@@ -84,7 +84,7 @@ def a_result_reaches_a_pipe_before_the_next_test_ends(root: Path) -> None:
 
 
 def a_run_that_meson_did_not_finish_fails(root: Path) -> None:
-    add_test(root, "first", "seq 10000")  # enough to make Meson flush its log
+    add_test(root, "first", "seq 100000")  # more than Python buffers, so Meson flushes its log
     add_test(root, "second", "kill -KILL $PPID")
     output = run(root / "tools/test", code=1)
     assert output.endswith("\n1 passed, 1 failed, 0 skipped\n"), output
