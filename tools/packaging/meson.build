@@ -2,6 +2,9 @@
 # third-party pkg-config modules. `variables` names the dependencies of this build that it contains.
 shared_modules = ['libssl', 'libcrypto', 'libisal', 'liblz4', 'libzstd', 'snappy', 'zlib', 're2',
   'cpp-httplib']
+# On a Debian without dpkg-dev, Meson installs into lib64, where CMake does not look.
+is_hidden = get_option('libdir') == 'lib64' and import('fs').exists('/etc/debian_version')
+cmake_folder = (is_hidden ? 'lib' : get_option('libdir')) / 'cmake'
 packages = {
   'fencepost': {
     'description': 'The blocking Kafka client, as a shared library with its Asio hidden',
@@ -77,7 +80,7 @@ foreach name, package : packages
 
   foreach file : ['config.cmake', 'config-version.cmake']
     configure_file(input: file + '.in', output: full_name + '-' + file,
-      install_dir: get_option('libdir') / 'cmake' / full_name,
+      install_dir: cmake_folder / full_name,
       configuration: {
         'name': name,
         'kind': is_shared ? 'SHARED' : 'STATIC',
@@ -86,6 +89,7 @@ foreach name, package : packages
         'parts': ' '.join(parts),
         'modules': ' '.join(modules),
         'flags': ';'.join(flags),
+        'folder': get_option('prefix') / cmake_folder / full_name,
         'libdir': get_option('prefix') / get_option('libdir'),
         'includedir': get_option('prefix') / header_folder,
       })
