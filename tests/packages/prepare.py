@@ -37,7 +37,7 @@ NO_SUDO = {"id": "echo 1000", "sudo": "echo no; exit 1"}
 def prepare(error, code, programs=None, purpose="build"):
     """Returns the output, and what the installers were asked. A program that is None is absent."""
     with tempfile.TemporaryDirectory() as work:
-        for folder in ["tools/packaging", *(f"build-toolchain/node_modules/{it}" for it in ("codemirror", "marked"))]:
+        for folder in ["tools/packaging", "build-toolchain/bin", *(f"build-toolchain/node_modules/{it}" for it in ("codemirror", "marked"))]:
             os.makedirs(f"{work}/{folder}")
         for file in ["tools/prepare", "tools/activate", "tools/packaging/dependencies.txt"]:
             shutil.copy(ROOT / file, Path(work, file))
@@ -106,6 +106,13 @@ def one_library_from_conda_forge_brings_the_compiler_and_the_others() -> None:
     assert [it.name for it in choose({"go", "marked"})] == ["go"]
 
 
+def the_systems_clang_does_not_count_beside_the_compiler_from_conda_forge() -> None:
+    complete = {"pkg-config": "echo 99", "clang++-22": "echo 22"}
+    assert prepare("", 0, complete, "quick") == ("", [])
+    output, calls = prepare("", 0, complete | {"build-toolchain/bin/c++": ""}, "quick")
+    assert calls == ["conda"] and "clang++-22" in output, output
+
+
 def rejects_an_unknown_purpose() -> None:
     assert run(ROOT / "tools/prepare", "--help", code=2).startswith("usage: ")
 
@@ -123,6 +130,7 @@ CASES = [
     names_a_version_that_is_too_old,
     names_the_command_for_root_if_only_debian_has_a_package,
     one_library_from_conda_forge_brings_the_compiler_and_the_others,
+    the_systems_clang_does_not_count_beside_the_compiler_from_conda_forge,
     rejects_an_unknown_purpose,
     explains_lost_execute_permissions,
 ]

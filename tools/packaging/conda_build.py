@@ -6,6 +6,7 @@ from pathlib import Path
 
 from conda_forge import install_from_conda_forge
 from dependencies import DEPENDENCIES, LIBRARIES
+from notices import conda_title
 from project import PORTABLE_TARGET, build
 from toolchain_folder import GLIBC_VERSION, SYSROOT, TRIPLET, ToolchainFolder
 
@@ -43,13 +44,10 @@ class CondaBuild(ToolchainFolder):
         )
 
     def keep_licenses(self) -> None:
-        """Most licences are only in conda's package cache, which the user may clear."""
+        """The user may clear conda's package cache."""
+        self.licenses.mkdir(exist_ok=True)
         for record in self.records():
-            texts = sorted(Path(record["extracted_package_dir"], "info/licenses").rglob("*"))
-            texts += [self.environment / it for it in record["files"] if "share/licenses/" in it]
-            self.licenses.mkdir(exist_ok=True)
-            text = b"\n".join(it.read_bytes() for it in texts if it.is_file())
-            (self.licenses / record["name"]).write_bytes(text)
+            (self.licenses / record["name"]).write_bytes(self.license_text(record))
 
     def write_native_file(self) -> None:
         tools = self.folder / "bin"
@@ -79,6 +77,5 @@ class CondaBuild(ToolchainFolder):
                 text = (self.licenses / record["name"]).read_text("utf-8")
                 if not text:
                     raise FileNotFoundError(f"conda package {record['name']} has no licence text")
-                title = f"{record['name']} {record['version']} (conda-forge, {record['build']})"
-                notices[title] = f"License: {record['license']}\n\n{text}"
+                notices[conda_title(record)] = f"License: {record['license']}\n\n{text}"
         return notices

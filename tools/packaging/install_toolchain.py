@@ -25,7 +25,8 @@ def choose(names: set[str]) -> list[Dependency]:
 
 def install_packages(names: set[str], is_newest: bool) -> None:
     folder, stamp = ToolchainFolder(TOOLCHAIN), TOOLCHAIN / "place"
-    rows = choose(names | {it.name for it in TOOLCHAIN.glob("bin/*")})
+    installed = [*TOOLCHAIN.glob("bin/*"), *TOOLCHAIN.glob("pkgconfig/*.pc")]
+    rows = choose(names | {it.name.removesuffix(".pc") for it in installed})
     # Installed files name their own paths, so a moved or copied checkout needs new ones.
     if not stamp.exists() or stamp.read_text() != str(TOOLCHAIN):
         shutil.rmtree(folder.environment, ignore_errors=True)

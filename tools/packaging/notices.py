@@ -5,9 +5,11 @@ import shutil
 import subprocess
 import sys
 from pathlib import Path
+from typing import Any
 
-from dependencies import JAVASCRIPT, find_javascript
+from dependencies import JAVASCRIPT, LIBRARIES, TOOLCHAIN, find_javascript
 from project import DEBIAN_LIBRARIES, ROOT, output_of, succeeds
+from toolchain_folder import ToolchainFolder
 
 COMMON_LICENSES = Path("/usr/share/common-licenses")
 # Other distributions keep a folder here for each package.
@@ -63,6 +65,16 @@ def system_library_notices(bundled: list[Path]) -> dict[str, str]:
     return notices
 
 
+def conda_title(record: dict[str, Any]) -> str:
+    return f"{record['name']} {record['version']} (conda-forge, {record['build']})"
+
+
+def warn_of_missing(name: str) -> str:
+    text = MISSING.format(name)
+    sys.stderr.write(f"warning: {text}")
+    return text
+
+
 def installed_notice(package: str, names: list[str]) -> dict[str, str]:
     """The notice of a library on any distribution. If it finds none, the notice says so."""
     try:
@@ -71,14 +83,23 @@ def installed_notice(package: str, names: list[str]) -> dict[str, str]:
         folders = {form.format(it) for it in names for form in ("{}", "lib{}", "{}-devel", "{}-libs")}
     files = [it for name in sorted(folders) for it in sorted((PACKAGE_LICENSES / name).rglob("*"))]
     text = "\n".join(it.read_text("utf-8", "replace") for it in files if it.is_file())
-    if not text:
-        text = MISSING.format(names[0])
-        sys.stderr.write(f"warning: {text}")
-    return {names[0]: text}
+    return {names[0]: text or warn_of_missing(names[0])}
+
+
+def toolchain_notices() -> dict[str, str]:
+    """The notices of the libraries that tools/prepare has installed from conda-forge."""
+    folder, names = ToolchainFolder(TOOLCHAIN), {it.conda_name for it in LIBRARIES}
+    return {
+        conda_title(it): folder.license_text(it).decode() or warn_of_missing(it["name"])
+        for it in folder.records()
+        if it["name"] in names
+    }
 
 
 def source_build_notices() -> dict[str, str]:
     """Covers the headers that are compiled into a program that bundles no shared library."""
+    if shutil.which("c++") == str(TOOLCHAIN / "bin/c++"):
+        return toolchain_notices()
     notices: dict[str, str] = {}
     for package in DEBIAN_LIBRARIES:
         name = package.removeprefix("lib").removesuffix("-dev")

@@ -26,6 +26,12 @@ class ToolchainFolder:
         files = self.environment.glob("conda-meta/*.json")
         return [json.loads(it.read_text("utf-8")) for it in files]
 
+    def license_text(self, record: dict[str, Any]) -> bytes:
+        """Most licences are only in conda's package cache. It is empty if that has been cleared."""
+        texts = sorted(Path(record["extracted_package_dir"], "info/licenses").rglob("*"))
+        texts += [self.environment / it for it in record["files"] if "share/licenses/" in it]
+        return b"\n".join(it.read_bytes() for it in texts if it.is_file())
+
     def expose(self, installed: list[Dependency]) -> None:
         """Writes a script for each program, and a pkg-config file for each library."""
         versions = {it["name"]: it["version"] for it in self.records()}
@@ -44,6 +50,8 @@ class ToolchainFolder:
     def commands(self, program: Dependency) -> dict[str, list[str]]:
         root, tools = self.environment, self.environment / "bin"
         paths = ["-isystem", f"{root}/include", f"-L{root}/lib", f"-Wl,-rpath,{root}/lib"]
+        # The linker looks for the libraries that a shared one needs only below its sysroot.
+        paths += [f"-Wl,-rpath-link,{root}/lib"]
         # Before glibc 2.34, threads and dlopen() are in libraries of their own.
         paths += ["-pthread", "-ldl"]
         gcc = [f"{tools}/{TRIPLET}-g++", *paths]
@@ -55,7 +63,7 @@ class ToolchainFolder:
         binutils = {it: [f"{tools}/{TRIPLET}-{it}"] for it in ("ar", "nm", "readelf", "strip")}
         only_these = f"PKG_CONFIG_LIBDIR={self.folder}/pkgconfig"
         return {
-            "g++": {"c++": gcc, "g++": gcc, **binutils},
+            "g++": {"c++": gcc, "g++": gcc, "cc": [f"{tools}/{TRIPLET}-gcc", *paths], **binutils},
             "clang++-22": {"clang++-22": clang},
             "meson": {"meson": [f"{tools}/python3", f"{tools}/meson"]},
             "node": {"node": [f"{tools}/node"], "npm": [f"{tools}/node", f"{tools}/npm"]},
