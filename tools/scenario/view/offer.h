@@ -58,19 +58,19 @@ struct ClusterOffer {
   std::vector<std::string> obstacles = {};
   bool shows_topic_settings = true;  // false if the user lacks DESCRIBE_CONFIGS on its topics
   bool allows_one_replica = false;   // the policy and min.insync.replicas are known to allow it
+  bool compacts = false;             // a topic with `topic_config` is known to be compacted
   Duration round_trip{};
   // Why a topic with one partition and only `topic_config` is refused, whatever its replication
   // factor.
   std::string plain_topic_refusal = {};
   // For new topics: the user's settings, and cleanup.policy=delete if the default may be another.
   TopicConfig topic_config = {};
-  bool compacts = false;  // a topic with these settings is known to be compacted
   // The brokers that coordinate anything; empty if that is not known.
   std::set<int> transaction_coordinators = {};
   std::set<int> group_coordinators = {};
   // These are known only if guarantees are going to run.
-  bool refuses_assignments = false;  // of replicas
   std::set<int> cordoned = {};       // they accept no new replicas, although other brokers do
+  bool refuses_assignments = false;  // of replicas
   bool refuses_deletion = false;     // of topics
   bool has_tried_deletion = false;   // which has taken a topic
 
