@@ -42,6 +42,30 @@ TEST_CASE("offsets that stay behind in either run get a warning", "[check]") {
   CHECK(warning_on_commits(behind, behind).empty());
 }
 
+TEST_CASE("a program that seeks back to retry has not stopped committing", "[check]") {
+  const auto fetch = [](std::int64_t begin, std::int64_t end, const char* process = "A1") {
+    auto entry = std::make_shared<Entry>();
+    entry->process = process;
+    entry->request.api_key = protocol::ApiKey::fetch;
+    entry->response.emplace().partitions.emplace_back().record_count = 1;
+    entry->fetched = {{.partition = {"in", 0}, .begin = begin, .end = end, .records_end = end}};
+    return entry;
+  };
+  const auto commit = std::make_shared<Entry>();
+  commit->request.api_key = protocol::ApiKey::offset_commit;
+  Profile fault_free;
+  fault_free.commits_all_offsets = true;
+  const auto has_stopped = [&](const History& history) {
+    return has_stopped_committing(history, committed_up_to(25, 25), fault_free);
+  };
+  CHECK(has_stopped({fetch(0, 25), commit, fetch(25, 45)}));
+  CHECK(has_stopped({commit, fetch(25, 30), fetch(25, 45)}));
+  CHECK(has_stopped({commit, fetch(25, 45), fetch(25, 45, "A2")}));
+  CHECK_FALSE(has_stopped({commit, fetch(25, 45), fetch(25, 45)}));
+  CHECK_FALSE(has_stopped({fetch(25, 45), commit, fetch(25, 45)}));
+  CHECK_FALSE(has_stopped({fetch(25, 45), commit}));
+}
+
 TEST_CASE("a copy of a marker is told from a record with an integer key", "[check]") {
   using namespace std::string_literals;
   const auto is_copy = [](const std::string& key, const std::string& value) {

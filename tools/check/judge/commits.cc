@@ -2,7 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <ranges>
+#include <algorithm>
+#include <map>
 
 namespace fencepost::check {
 
@@ -48,12 +49,20 @@ bool has_stopped_committing(const History& history, const Profile& trial,
                             const Profile& fault_free) {
   if (!lags(trial) || !fault_free.commits_all_offsets || fault_free.commit_interval > Duration())
     return false;
-  for (const SharedEntry& it : history | std::views::reverse) {
+  std::map<std::pair<std::string, TopicPartition>, std::int64_t> ends;
+  bool has_read_on = false;
+  for (const SharedEntry& it : history) {
     if (it->is(protocol::ApiKey::offset_commit) || it->is(protocol::ApiKey::txn_offset_commit))
-      return false;
-    if (it->has_fetched_records()) return true;
+      has_read_on = false;
+    if (!it->has_fetched_records()) continue;
+    has_read_on = false;
+    for (const FetchedRange& range : it->fetched) {
+      std::int64_t& end = ends[{it->process, range.partition}];
+      has_read_on |= range.end > end;
+      end = std::max(end, range.end);
+    }
   }
-  return false;
+  return has_read_on;
 }
 
 }  // namespace fencepost::check

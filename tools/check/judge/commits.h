@@ -24,7 +24,7 @@ Findings commits_stopped_at_marker(const Profile& first, const Profile& second, 
 std::string warning_on_commits(const Profile& first, const Profile& second);
 
 // Whether a program that usually commits at once has ended a trial without trying to commit the
-// input that it fetched last.
+// input that it fetched last. A process that had fetched that input before is still retrying it.
 bool has_stopped_committing(const History& history, const Profile& trial,
                             const Profile& fault_free);
 
