@@ -215,6 +215,15 @@ TEST_CASE("Markers that are late hold the last stable offset back, and no more",
   CHECK(result.schedules > 4);
 }
 
+TEST_CASE("The markers of a transaction that times out after the last step are not delayed",
+          "[tools][explore]") {
+  const ExploreResult result = explored(in_a_small_world(
+      "finally: [everything_is_decided]\nexplore: {held_markers: 1}\n",
+      "  - P.init_producer_id: t\n  - P.produce: {to: a-0, key: k, value: m1}\n  - P.crash:\n"));
+  CHECK_FALSE(result.violation);
+  CHECK(result.schedules > 1);
+}
+
 TEST_CASE("What was acknowledged by one machine alone is lost with it, and only then",
           "[tools][explore]") {
   for (const char* name : {"lost-tail.yaml", "acknowledged-by-one.yaml"}) {

@@ -217,6 +217,13 @@ std::vector<std::uint64_t> Execution::covering_digests() const {
   return digests;
 }
 
+bool Execution::awaits_markers(const Taken& taken) const {
+  return taken.choice.kind == ChoiceKind::hold_markers &&
+         std::ranges::any_of(cluster().faults().rules(), [&taken](const auto& rule) {
+           return rule.name == taken.hold && rule.hits == 0;
+         });
+}
+
 void Execution::finish() {
   CHECK(!is_finished());
   Ending& end = past_.ending.emplace(Ending{});
@@ -233,6 +240,9 @@ void Execution::finish() {
     for (const std::size_t step : script_.unchecked_steps(program))
       past_.history.back().unmet.push_back(step);
   scene_.is_after_steps = !has_cycles();
+  // The ending has no faults, so the markers of a transaction that times out in it must arrive.
+  for (Taken& taken : past_.history)
+    if (awaits_markers(taken)) scene_.cluster.faults().remove(std::exchange(taken.hold, {}));
   end.restarted_brokers = cluster_.end_faults(scene_);
   if (has_cycles())
     workers_.finish(scene_, can_finish());

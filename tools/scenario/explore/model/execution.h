@@ -66,6 +66,8 @@ class Execution {
   const minibroker::Cluster& cluster() const { return scene_.cluster; }
   const Workers& workers() const { return workers_.workers(); }
   Instant now() const { return scene_.stage.now(); }
+  // Whether that move was to hold markers, and none have come yet.
+  bool awaits_markers(const Taken& taken) const;
   bool is_calm() const { return cluster_.is_calm(scene_); }
   const PropertyMonitor& property(const std::string& name) const {
     return scene_.properties.at(name);

@@ -229,13 +229,6 @@ std::string crash_text(const Choice& choice) {
   return text + ", broker: " + std::to_string(choice.broker_id) + unsynced_text(choice) + "}\n";
 }
 
-// Whether no markers came to be held, so that a run of the file would miss them.
-bool has_held_nothing(const Execution& execution, const std::string& hold) {
-  return std::ranges::any_of(execution.cluster().faults().rules(), [&hold](const auto& rule) {
-    return rule.name == hold && rule.hits == 0;
-  });
-}
-
 std::string hold_markers_text(const Taken& taken) {
   if (taken.hold.empty()) return "";
   const int broker_id = taken.choice.broker_id;
@@ -288,7 +281,7 @@ std::string taken_text(const Program& program, const Execution& execution, const
       return step_text(program, taken) +
              (taken.is_crashed ? "  - " + taken.step->actor + ".crash:\n" : "");
     case ChoiceKind::hold_markers:
-      if (has_held_nothing(execution, taken.hold)) return step_text(program, taken);
+      if (execution.awaits_markers(taken)) return step_text(program, taken);
       return hold_markers_text(taken) + step_text(program, taken);
     case ChoiceKind::crash:
       return taken.is_crashed ? crash_text(taken.choice) + step_text(program, taken)
@@ -355,7 +348,9 @@ std::vector<std::string> schedule_lines(const Program& program, const Execution&
       line = "broker " + std::to_string(choice.index) + " restarts";
     if (choice.kind == ChoiceKind::clock) line = duration_text(taken.passed) + " pass";
     if (choice.kind == ChoiceKind::hold) line += "  held as " + taken.hold;
-    if (choice.kind == ChoiceKind::hold_markers)
+    if (choice.kind == ChoiceKind::hold_markers && taken.hold.empty())
+      line += "  no markers follow that could be held";
+    else if (choice.kind == ChoiceKind::hold_markers)
       line +=
           "  its markers " +
           (choice.broker_id == 0 ? "" : "for broker " + std::to_string(choice.broker_id) + " ") +
