@@ -88,6 +88,7 @@ foreach name, run : {
   'commits that each add one of 200 topics': ['seed=44015388', 'faults=0,2'],
   'a loop with small batches and a short delivery timeout': ['seed=596820807'],
   'a loop with small batches and a short transaction timeout': ['seed=44019143'],
+  'an old record whose callback another thread runs': ['seed=786215810', 'faults=0,2,14'],
 }
   test('client simulation of ' + name, client_simulation, args: run + ['runs=1'], timeout: 120,
     suite: 'libraries')

@@ -81,22 +81,26 @@ class Writer {
     const Program& program = actor_.program;
     const Instant expired =
         actor_.instance.now() - program.time("delivery.timeout.ms") - history_.slack;
+    const auto is_old = [&](const Pending& it) {
+      return std::max(it.sent_at, history_.held_until(actor_.instance)) + it.grace < expired;
+    };
     if (program.uses_callbacks) poll({});
+    await_callbacks([&] {
+      return std::ranges::none_of(pending_, [&](const Pending& it) {
+        return !it.delivery && !it.report->has_value() && is_old(it);
+      });
+    });
     const bool looks_idle =
         program.is_operated && !pending_.empty() && !producer_.health().has_backlog;
     pending_.remove_if([&](const Pending& it) {
       if (it.delivery ? it.delivery->is_done() : it.report->has_value())
         return note_result(it), true;
       actor_.require(!looks_idle || !it.delivery, "health", "a record waits without a backlog");
-      actor_.require(
-          std::max(it.sent_at, history_.held_until(actor_.instance)) + it.grace >= expired,
-          "delivery.timeout.ms", "a record has no result after it");
+      actor_.require(!is_old(it), "delivery.timeout.ms", "a record has no result after it");
       return false;
     });
-    // A record has left the buffer when its callback is due, which another thread may be running.
     const auto fits = [&] { return bytes_without_result() <= program.number("buffer.memory"); };
-    for (int i = 0; i < 100 && !fits() && producer_.statistics().due_callbacks > 0; ++i)
-      poll(milliseconds(1));
+    await_callbacks(fits);
     actor_.require(fits(), "buffer.memory", "it is exceeded");
     const client::Statistics now = producer_.statistics();
     const std::size_t records_max = program.number("queue.buffering.max.messages");
@@ -134,6 +138,13 @@ class Writer {
   void poll(Duration timeout) {
     (void)actor_.call("Producer::poll", timeout,
                       [&] { return producer_.poll(in_ms(timeout)), Status(); });
+  }
+
+  // A record has its result, and has left the buffer, when its callback is due. Another thread may
+  // be running the callbacks, and poll() waits for that only with a timeout.
+  void await_callbacks(const std::function<bool()>& is_enough) {
+    for (int i = 0; i < 100 && !is_enough() && producer_.statistics().due_callbacks > 0; ++i)
+      poll(milliseconds(1));
   }
 
   [[nodiscard]] bool has_large_buffer() const {
