@@ -12,6 +12,8 @@ Checkpoint::Position Checkpoint::start_from(Position found) {
   const bool is_news = !group_ || (offset >= 0 && offset != group_->position.offset);
   if (is_news) group_ = GroupOffset{.position = found, .is_of_assignment = !group_};
   if (state_.staged) group_ = GroupOffset{group_->position, 0, true};
+  // The way back from a warm-up leads to the offset that the group had then.
+  finish_detour();
   if (offset >= 0 &&
       (offset == state_.staged || work_.resume.offset == nowhere || (is_news && detours_.empty())))
     follow_group();

@@ -89,6 +89,7 @@ foreach name, run : {
   'a loop with small batches and a short delivery timeout': ['seed=596820807'],
   'a loop with small batches and a short transaction timeout': ['seed=44019143'],
   'an old record whose callback another thread runs': ['seed=786215810', 'faults=0,2,14'],
+  'a rewind that finds a newer offset after a warm-up': ['seed=786236916', 'faults=0,5,7,9,11'],
 }
   test('client simulation of ' + name, client_simulation, args: run + ['runs=1'], timeout: 120,
     suite: 'libraries')

@@ -158,6 +158,28 @@ TEST_CASE_METHOD(ResumeScene, "Instances that take turns with assign() repeat no
   });
 }
 
+TEST_CASE_METHOD(ResumeScene, "A rewind after a warm-up follows another instance's commit",
+                 "[resume]") {
+  const bool is_bound = GENERATE(true, false);
+  const bool polls_again = GENERATE(true, false);
+  play([&] {
+    write(numbers_below(10));
+    LoopInstance first(loop_options(), is_bound);
+    must(first.consumer.assign({one_0}));
+    copy_batch(first);
+    must(first.consumer.seek(one_0, 0));
+    first.poll();
+    must(first.consumer.seek(one_0, 2));
+    if (polls_again) first.poll();
+    LoopInstance second(loop_options({"transactional.id=second"}));
+    must(second.consumer.assign({one_0}));
+    copy_batch(second);
+    must(first.consumer.rewind());
+    copy_rest(first);
+    CHECK(copies() == numbers_below(10));
+  });
+}
+
 TEST_CASE_METHOD(ResumeScene,
                  "A partition that only repeats itself is stuck, while another advances",
                  "[resume]") {
