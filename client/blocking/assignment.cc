@@ -83,7 +83,7 @@ void Assignment::seek(Partition& partition, Start start, std::int64_t offset) {
   stranded_.erase(partition.stream.partition());
   if (start == Start::known) partition.commit_floor = std::min(partition.commit_floor, offset);
   awaits_poll_ = false;
-  partition.is_sought = partition.is_stored_before_seek = true;
+  has_sought_ = partition.is_sought = partition.is_stored_before_seek = true;
   partition.sought_at = runtime_.now();
 }
 

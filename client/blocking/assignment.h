@@ -98,7 +98,7 @@ class Assignment {
   // Tells the partition's Checkpoint.
   void note_position(Partition& partition) const;
   // The transaction that began at this event is for all uncommitted records.
-  void claim(std::uint64_t begin);
+  void claim(std::uint64_t begin, std::uint64_t first_output);
   // Sends every partition to its resume position. That asks the group unless the caller, or the
   // producer, knows that the transaction is aborted.
   void rewind(bool is_aborted);
@@ -216,6 +216,7 @@ class Assignment {
   Instant progressed_at_ = runtime_.now();
   bool is_transactional_ = settings_.is_exactly_once;
   bool has_rewound_ = false;
+  bool has_sought_ = false;  // since the last poll
   bool awaits_poll_ = false;
   bool is_subscribed_ = false;
   bool is_looking_up_committed_ = false;

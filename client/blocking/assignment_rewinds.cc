@@ -12,9 +12,10 @@ void Assignment::note_position(Partition& partition) const {
     partition.checkpoint->note_position({stream.position(), stream.leader_epoch()}, runtime_.now());
 }
 
-void Assignment::claim(std::uint64_t begin) {
+void Assignment::claim(std::uint64_t begin, std::uint64_t first_output) {
   is_transactional_ = true;
-  for (const auto& [id, partition] : partitions_) partition->checkpoint->claim(begin, last_poll_);
+  for (const auto& [id, partition] : partitions_)
+    partition->checkpoint->claim(begin, first_output, last_poll_);
 }
 
 bool Assignment::has_uncommitted() const {
@@ -56,6 +57,8 @@ void Assignment::note_poll() {
   finish_batch();
   awaits_poll_ = false;
   last_poll_ = runtime_.host().event_number();
+  if (std::exchange(has_sought_, false))
+    for (const auto& [id, partition] : partitions_) partition->checkpoint->note_poll(last_poll_);
   for (const auto& [partition, moves] : std::exchange(stuck_, {}))
     if (partition->moves == moves && !partition->is_paused &&
         !partition->checkpoint->state().staged)

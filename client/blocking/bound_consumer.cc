@@ -27,7 +27,7 @@ Failure BoundConsumer::take_offsets(std::uint64_t first_output, std::uint64_t ou
   if (std::uncaught_exceptions() > exceptions_)
     return wrong_call("an exception may have interrupted the last batch", "call abort()");
   Assignment& assignment = receiver_->assignment();
-  assignment.claim(begin_event_);
+  assignment.claim(begin_event_, first_output);
   Failure unsettled = receiver_->failed_batch().settle(first_output, output_count);
   offsets = assignment.delivered_positions(false);
   group = receiver_->group_metadata();
@@ -56,9 +56,10 @@ Failure BoundConsumer::take_offsets(std::uint64_t first_output, std::uint64_t ou
   return {};
 }
 
-void BoundConsumer::rewind() const {
+void BoundConsumer::rewind(std::uint64_t first_output) const {
   const Lock lock = monitor_->enter();
-  if (!monitor_->is_closed() && !receiver_->join_transaction(begin_event_)) receiver_->rewind(true);
+  if (!monitor_->is_closed() && !receiver_->join_transaction(begin_event_, first_output))
+    receiver_->rewind(true);
 }
 
 bool BoundConsumer::has_uncommitted() const {

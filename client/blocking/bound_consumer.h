@@ -26,7 +26,7 @@ class BoundConsumer {
   // The arguments of Sender::send_offsets(), or why the transaction must not commit.
   Failure take_offsets(std::uint64_t first_output, std::uint64_t output_count,
                        std::vector<CommittedOffset>& offsets, ConsumerGroupMetadata& group) const;
-  void rewind() const;
+  void rewind(std::uint64_t first_output) const;
   [[nodiscard]] bool has_uncommitted() const;
   [[nodiscard]] bool has_polled_since(std::uint64_t event) const;
   // As FailedBatch::mark().

@@ -8,12 +8,12 @@ namespace fencepost::client {
 // A group that has lost its offset does not undo what was committed.
 Checkpoint::Position Checkpoint::start_from(Position found) {
   const std::lock_guard lock(mutex_);
+  // The way back from a warm-up leads to the offset that the group had then.
+  finish_detour();
   const std::int64_t offset = found.offset;
   const bool is_news = !group_ || (offset >= 0 && offset != group_->position.offset);
   if (is_news) group_ = GroupOffset{.position = found, .is_of_assignment = !group_};
   if (state_.staged) group_ = GroupOffset{group_->position, 0, true};
-  // The way back from a warm-up leads to the offset that the group had then.
-  finish_detour();
   if (offset >= 0 &&
       (offset == state_.staged || work_.resume.offset == nowhere || (is_news && detours_.empty())))
     follow_group();
@@ -54,6 +54,11 @@ void Checkpoint::note_seek(Seek seek) {
   if (outcome_ == Outcome::refuted && seek.target == group_->position.offset) follow_group();
   if (way_back_ && seek.target < way_back_->target) finish_detour();
   apply(seek_.emplace(seek));
+}
+
+void Checkpoint::note_poll(std::uint64_t event) {
+  const std::lock_guard lock(mutex_);
+  if (way_back_) way_back_->next_poll = std::min(way_back_->next_poll, event);
 }
 
 void Checkpoint::note_found(std::int64_t offset) {
@@ -205,11 +210,12 @@ std::optional<std::int64_t> Checkpoint::lagging_group_offset() const {
   return group_->position.offset;
 }
 
-// Unless the application has polled since the way back, it can only be processing the detour.
-void Checkpoint::claim(std::uint64_t begin, std::uint64_t last_poll) {
+// Until the application polls after the way back, it can only be processing the detour.
+void Checkpoint::claim(std::uint64_t begin, std::uint64_t first_output, std::uint64_t last_poll) {
   const std::lock_guard lock(mutex_);
   state_.is_claimed = state_.was_claimed = true;
   if (way_back_ && way_back_->event > begin) way_back_.reset();
+  if (way_back_ && begin < first_output && first_output < way_back_->next_poll) way_back_.reset();
   if (way_back_ && way_back_->event <= last_poll) finish_detour();
   // A rewind that still waits for the group has given up its unclaimed seeks.
   if (!seek_ && !work_.is_uncommitted()) return;

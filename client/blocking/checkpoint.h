@@ -26,6 +26,7 @@ class Checkpoint {
     std::int64_t target = 0;
     std::int64_t origin = nowhere;  // the position before it
     std::uint64_t event = 0;
+    std::uint64_t next_poll = std::numeric_limits<std::uint64_t>::max();  // an event
   };
   // The records that the application has got since the resume position was set.
   struct Work {
@@ -55,6 +56,8 @@ class Checkpoint {
   // The application has read the group's offset, and may seek there.
   void note_shown(Position shown);
   void note_seek(Seek seek);
+  // Call it at least for the first poll after a seek.
+  void note_poll(std::uint64_t event);
   // A seek to an end of the log has found its offset.
   void note_found(std::int64_t offset);
   // The position may have passed markers and aborted records.
@@ -71,7 +74,7 @@ class Checkpoint {
   // A transaction's calls.
 
   // The transaction that began at this event is for the uncommitted records.
-  void claim(std::uint64_t begin, std::uint64_t last_poll);
+  void claim(std::uint64_t begin, std::uint64_t first_output, std::uint64_t last_poll);
   // Whether the position rests on an offset that may be older than this fence.
   [[nodiscard]] bool needs_check(std::uint64_t fence) const;
   // Takes the offset that was true at this event. If it returns false, only a rewind allows a

@@ -74,9 +74,10 @@ struct Producer::State {
   bool rewind_consumer(Lock& lock) {
     if (consumers.empty() || !consumers.back().has_begun() || !lock.owns_lock()) return false;
     const BoundConsumer source = consumers.back();
+    const std::uint64_t first_output = sender.first_output();
     consumers.back().end();
     lock.unlock();
-    source.rewind();
+    source.rewind(first_output);
     lock.lock();
     return true;
   }

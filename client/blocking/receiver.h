@@ -50,7 +50,7 @@ class Receiver {
 
   // Claims the positions for the transaction that began at this event. Fails if this consumer
   // cannot be bound to one.
-  Failure join_transaction(std::uint64_t begin);
+  Failure join_transaction(std::uint64_t begin, std::uint64_t first_output = 0);
   // Whether store() has ever succeeded.
   [[nodiscard]] bool has_stored() const { return has_stored_; }
   [[nodiscard]] ConsumerGroupMetadata group_metadata() const;

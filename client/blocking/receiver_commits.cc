@@ -169,10 +169,10 @@ Failure Receiver::committed(Lock& lock, const TopicPartition& partition, std::in
   return result ? *result : runtime_.timed_out("OffsetFetch got no response in time", begin);
 }
 
-Failure Receiver::join_transaction(std::uint64_t begin) {
+Failure Receiver::join_transaction(std::uint64_t begin, std::uint64_t first_output) {
   if (const Failure failure = runtime_.failure())
     return wrong_call("the transaction's consumer cannot be used: " + failure->detail);
-  assignment_.claim(begin);
+  assignment_.claim(begin, first_output);
   if (settings_.membership.member.group_id.empty() || settings_.auto_commit_interval)
     return wrong_call(
         "a transaction needs a consumer with a group.id and enable.auto.commit=false");

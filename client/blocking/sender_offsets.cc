@@ -51,7 +51,7 @@ Failure Sender::send_offsets(Lock& lock, std::vector<CommittedOffset> offsets,
   const std::uint64_t begin = is_open_ ? transaction_.begin_event : runtime_.host().event_number();
   inputs_.clear();
   for (const auto& [id, it] : group.partitions_)
-    inputs_.emplace_back(it.checkpoint)->claim(begin, group.last_poll_);
+    inputs_.emplace_back(it.checkpoint)->claim(begin, first_output(), group.last_poll_);
   if (Failure failure = take_turn(lock, runtime_.now() + step_time_max_)) return failure;
   Failure failure = need_transaction("send_offsets()");
   if (!is_open_) return failure;

@@ -113,6 +113,26 @@ TEST_CASE_METHOD(ResumeScene, "A replay that stops at the group's offset is repe
   });
 }
 
+TEST_CASE_METHOD(ResumeScene, "Output before the poll tells a replay from a warm-up", "[resume]") {
+  const bool is_bound = GENERATE(true, false);
+  const bool is_replay = GENERATE(true, false);
+  play([&] {
+    write(numbers_below(6));
+    LoopInstance it(loop_options(), is_bound);
+    must(it.consumer.assign({one_0}));
+    copy_batch(it);
+    must(it.consumer.seek(one_0, 1));
+    it.poll();
+    must(it.consumer.seek(one_0, 2));
+    must(it.begin());
+    if (is_replay) it.producer.send({"two", "1", "1", {}, 0});
+    it.poll();
+    must(it.send());
+    must(it.abort());
+    CHECK(it.consumer.position(one_0) == (is_replay ? 1 : 2));
+  });
+}
+
 TEST_CASE_METHOD(ResumeScene, "An abort at any point of the loop asks nobody", "[resume]") {
   const bool is_bound = GENERATE(true, false);
   const int calls = GENERATE(1, 2, 3);
@@ -162,11 +182,19 @@ TEST_CASE_METHOD(ResumeScene, "A rewind after a warm-up follows another instance
                  "[resume]") {
   const bool is_bound = GENERATE(true, false);
   const bool polls_again = GENERATE(true, false);
+  const bool has_only_asked = GENERATE(true, false);
   play([&] {
     write(numbers_below(10));
     LoopInstance first(loop_options(), is_bound);
     must(first.consumer.assign({one_0}));
     copy_batch(first);
+    if (has_only_asked) {
+      std::int64_t committed = 0;
+      must(first.consumer.assign({}));
+      must(first.consumer.assign({one_0}));
+      must(first.consumer.seek(one_0, 0));
+      must(first.consumer.committed(one_0, committed));
+    }
     must(first.consumer.seek(one_0, 0));
     first.poll();
     must(first.consumer.seek(one_0, 2));
@@ -175,6 +203,8 @@ TEST_CASE_METHOD(ResumeScene, "A rewind after a warm-up follows another instance
     must(second.consumer.assign({one_0}));
     copy_batch(second);
     must(first.consumer.rewind());
+    self->sleep(1s);
+    must(first.abort());
     copy_rest(first);
     CHECK(copies() == numbers_below(10));
   });
