@@ -198,6 +198,7 @@ TEST_CASE_METHOD(ResumeScene, "A rewind after a warm-up follows another instance
     must(first.consumer.seek(one_0, 0));
     first.poll();
     must(first.consumer.seek(one_0, 2));
+    if (polls_again && has_only_asked) must(first.begin());
     if (polls_again) first.poll();
     LoopInstance second(loop_options({"transactional.id=second"}));
     must(second.consumer.assign({one_0}));
