@@ -12,6 +12,13 @@ class ResumeScene : public LoopScene {
     it.open();
     must(it.producer.commit());
   }
+  // Commits offset 2, and polls again from offset 1.
+  static void copy_batch_and_reread(LoopInstance& it) {
+    must(it.consumer.assign({one_0}));
+    copy_batch(it);
+    must(it.consumer.seek(one_0, 1));
+    it.poll();
+  }
   static void copy_rest(LoopInstance& it) {
     it.line = 0;
     for (int calls = 0; calls < 40 || it.line != 0; ++calls) it.step();
@@ -100,10 +107,7 @@ TEST_CASE_METHOD(ResumeScene, "A replay that stops at the group's offset is repe
   play([&] {
     write(numbers_below(6));
     LoopInstance it(loop_options(), is_bound);
-    must(it.consumer.assign({one_0}));
-    copy_batch(it);
-    must(it.consumer.seek(one_0, 1));
-    it.poll();
+    copy_batch_and_reread(it);
     if (is_open) must(it.begin());
     must(it.consumer.seek(one_0, 2));
     is_open ? it.poll() : must(it.begin());
@@ -119,10 +123,7 @@ TEST_CASE_METHOD(ResumeScene, "Output before the poll tells a replay from a warm
   play([&] {
     write(numbers_below(6));
     LoopInstance it(loop_options(), is_bound);
-    must(it.consumer.assign({one_0}));
-    copy_batch(it);
-    must(it.consumer.seek(one_0, 1));
-    it.poll();
+    copy_batch_and_reread(it);
     must(it.consumer.seek(one_0, 2));
     must(it.begin());
     if (is_replay) it.producer.send({"two", "1", "1", {}, 0});
