@@ -62,7 +62,7 @@ def findings_survive_a_kill_and_are_served_while_the_cluster_hangs(fencepost, fo
         assert [it.split('"')[1] in version for it in exporter.samples("exporter_build_info")] == [True]
         assert float(exporter.samples("exporter_check_duration_seconds")[""]) >= 1
         assert 'href="metrics"' in exporter.page("/")
-        released = (pathlib.Path(__file__).parents[1] / "released/a6571a4/metrics.txt").read_text().split()
+        released = (pathlib.Path(__file__).parents[1] / "released/329e3db/metrics.txt").read_text().split()
         assert [it for it in released if not exporter.samples(it.removeprefix("fencepost_"))] == []
         second = Shell(fencepost, cluster.bootstrap).run("probe --all-groups --http=0", *options, code=2)
         assert "another exporter" in second.stderr, second
