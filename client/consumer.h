@@ -67,7 +67,8 @@ class Consumer {
   // which fails again until it is corrected, sought or paused; fix without a subscription or an
   // assignment, or while an ACL is missing; close if the group has refused this member for another
   // reason. Call it at least every max.poll.interval.ms, or the group moves the partitions.
-  // The call says that the previous batch is processed, so enable.auto.commit may commit that.
+  // The call says that the previous batch is processed, so enable.auto.commit may commit that,
+  // apart from the records that a loop has left unfinished, which come again.
   Status poll(Batch& batch, std::chrono::milliseconds timeout);
   // Makes the current or the next poll() return now. Thread-safe, but not for a signal handler.
   void wake();
@@ -78,7 +79,8 @@ class Consumer {
 
   // Commits the position of every assigned partition, or these offsets, each of which is that of
   // the next record to read. The position of a seek counts at once; a partition that is still
-  // looking up where to start is left out. Waits up to default.api.timeout.ms.
+  // looking up where to start is left out. No position passes the records that a loop has left
+  // unfinished, or, inside a loop, the record in hand. Waits up to default.api.timeout.ms.
   // Errors: poll, retry, fix. A partition that does not exist gives fix after 2 s, one whose topic
   // was recreated at once, and the offsets of the others may be committed.
   Status commit();
@@ -104,21 +106,25 @@ class Consumer {
   [[nodiscard]] ConsumerGroupMetadata group_metadata() const;
   // Sends every partition back to its last commit, or else to where it started. Call it after an
   // aborted transaction; at other times it looks up the group's offsets. It does not wait; poll()
-  // delivers those records again. If they began at a seek, and were passed to send_offsets(), that
-  // seek takes the place of the commit. client/TRANSACTIONS.md has the rule for further seeks.
+  // delivers those records again. A replay, or a seek whose records a transaction has taken,
+  // stands.
   Status rewind();
 
   // The offset of the next record; nothing if the partition is not assigned or is being looked up.
   [[nodiscard]] std::optional<std::int64_t> position(const TopicPartition& partition) const;
   // These take effect before the next poll(). Error fix if the partition is not assigned. A pause
-  // ends when its partition is revoked.
+  // ends when its partition is revoked. A consumer in transactions cannot seek behind its committed
+  // offset: the seek and the next poll() return fix, or the commit if that offset was not known.
   Status seek(const TopicPartition& partition, std::int64_t offset);
   Status seek_to_beginning(const TopicPartition& partition);
   Status seek_to_end(const TopicPartition& partition);
+  // A seek that may go behind the committed offset, to process old records again. The next commit
+  // moves the group back. If the offset has been deleted, it continues at the oldest record.
+  Status replay(const TopicPartition& partition, std::int64_t offset);
   Status pause(const TopicPartition& partition);
   Status resume(const TopicPartition& partition);
 
-  // Gives up all partitions, commits every polled record if enable.auto.commit is on, leaves the
+  // Gives up all partitions, commits every finished record if enable.auto.commit is on, leaves the
   // group, and ends the I/O thread. Later calls return close. It fails if the group has removed the
   // member before that commit.
   Status close(std::chrono::milliseconds timeout = std::chrono::seconds(30));

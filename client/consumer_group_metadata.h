@@ -11,6 +11,7 @@
 namespace fencepost::client {
 
 class Checkpoint;
+class LoopLog;
 
 // A snapshot from Consumer::group_metadata(). It may go to another thread, and outlive its
 // consumer.
@@ -31,7 +32,7 @@ class ConsumerGroupMetadata {
 
   GroupMetadata member_;
   std::map<TopicPartition, Partition> partitions_;
-  std::uint64_t last_poll_ = 0;  // a Host::event_number()
+  std::shared_ptr<LoopLog> loops_;
   bool is_subscribed_ = false;
   bool commits_automatically_ = false;
   bool commits_stored_offsets_ = false;

@@ -64,7 +64,8 @@ class ExactlyOnceSession {
   // returns, its output and the batch's offsets commit together. Rebalances, fencing, timeouts and
   // unknown outcomes are handled by going back to the committed offsets. Errors: retry if the
   // cluster cannot be reached at the start; fix; close. An exception from the handler passes
-  // through. In every case the session has then left its group, and cannot run again.
+  // through. In every case the session has then left its group, and cannot run again. A handler
+  // that leaves its loop early, without Transaction::abort() or Batch::skip_rest(), gets fix.
   Status run(const Handler& handler);
   // Makes run() return after the current transaction, and within 30 s unless the handler takes
   // longer. Thread-safe, but not for a signal handler.

@@ -15,13 +15,14 @@ enum class WarningCause {
   login,          // the credentials are refused
   throttled,      // by a quota
   topic_missing,  // a subscribed topic does not exist, or lacks an ACL
-  topic_recreated,  // so its positions start over
-  offset_reset,     // a position was out of range or truncated, so records may be skipped
-  poll_overdue,     // the member has missed max.poll.interval.ms, and loses its partitions
-  commit_failed,    // an automatic commit, or an asynchronous one without a callback
-  transaction,      // a transaction is repeated, holds up a partition, or makes the member rejoin
-  closing,          // leaving the group or closing has failed
-  settings,         // a setting has no effect
+  topic_recreated,   // so its positions start over
+  offset_reset,      // a position was out of range or truncated, so records may be skipped
+  poll_overdue,      // the member has missed max.poll.interval.ms, and loses its partitions
+  commit_failed,     // an automatic commit, or an asynchronous one without a callback
+  transaction,       // a transaction is repeated, holds up a partition, or makes the member rejoin
+  closing,           // leaving the group or closing has failed
+  settings,          // a setting has no effect
+  unfinished_batch,  // a loop has left its batch early, so the rest comes again
 };
 
 // It never has a password, a token, or the key or value of a record.

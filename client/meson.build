@@ -137,7 +137,7 @@ client_blocking_lib = static_library('client_blocking', files(
   'blocking/bound_consumer.cc',
   'blocking/checkpoint.cc',
   'blocking/sender_offsets.cc',
-  'blocking/failed_batch.cc',
+  'blocking/loop_log.cc',
   'blocking/codec_threads.cc',
 ), cpp_args: inlined, override_options: one_unit, dependencies: [client, dependency('re2')])
 client_blocking = declare_dependency(link_with: client_blocking_lib, dependencies: [client])

@@ -116,11 +116,11 @@ class Producer {
   // Opens a transaction for all records that the consumer has polled since its last commit, and
   // polls until this one. The consumer needs a group.id and enable.auto.commit=false.
   // commit() adds its positions. It returns abort if the consumer has lost a partition, or given
-  // one up with uncommitted records, and fix if store_offset() is used but has left out a record.
-  // abort() rewinds the consumer to the first of those records, also after a failed begin(); so do
-  // close() and a commit() that finishes this producer. The consumer stays bound until the next
-  // plain begin(), beside any others. After an abort() outside its transaction, its next poll()
-  // repeats the uncommitted records, unless a transaction with output has committed them first.
+  // one up with uncommitted records, and fix if a loop or store_offset() has left out a record.
+  // abort() rewinds the consumer to the first of those records, also after a failed begin() and
+  // between transactions. Poll before you send or commit again, or commit() returns fix. close(),
+  // and a commit() that finishes this producer, rewind the records of the open transaction.
+  // The consumer stays bound until it closes, or until a plain begin(); another one gets fix.
   // These calls count as uses of the consumer, and its rebalance callbacks may make them.
   Status begin(Consumer& consumer);
   // Adds a consumer's offsets to the open transaction, and waits as long as commit() may. The

@@ -5,13 +5,16 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <set>
+#include <source_location>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "client/loop_iterator.h"
 #include "protocol/base/bytes.h"
 
 namespace fencepost::client {
@@ -55,14 +58,24 @@ struct PartitionEnd {
 
 // The records of one poll, in offset order within each partition. They stay valid until the batch
 // is polled into again or destroyed, even if it is moved or the consumer is closed.
+// If a `for` over the batch ends early, the record in hand and those after it are unfinished, until
+// that thread has looped to the end. They come again, or their transaction's commit returns fix.
+// The client does not follow indexes, and follows algorithms and views only up to an exception.
 class Batch {
  public:
+  using Iterator = LoopIterator<ConsumedRecord>;  // contiguous; it converts to a pointer
+
   Batch() = default;
   Batch(Batch&&) = default;
   Batch& operator=(Batch&&) = default;
 
-  [[nodiscard]] const ConsumedRecord* begin() const { return records_.data(); }
-  [[nodiscard]] const ConsumedRecord* end() const { return records_.data() + records_.size(); }
+  [[nodiscard]] Iterator begin(
+      std::source_location caller = std::source_location::current()) const {
+    return {records_.data(), end(), source_.get(), !is_ranges_call(caller)};
+  }
+  [[nodiscard]] Iterator end() const { return Iterator(records_.data() + records_.size()); }
+  // Lets all of this batch be committed, even if a loop leaves it early. Thread-safe.
+  void skip_rest() const;
   [[nodiscard]] std::size_t size() const { return records_.size(); }
   [[nodiscard]] bool empty() const { return records_.empty(); }
   const ConsumedRecord& operator[](std::size_t index) const { return records_[index]; }
@@ -77,6 +90,7 @@ class Batch {
   std::vector<PartitionEnd> ends_;
   std::vector<SharedBytes> storage_;
   std::set<std::string, std::less<>> names_;  // of topics
+  std::shared_ptr<BatchSource> source_;
 };
 
 }  // namespace fencepost::client

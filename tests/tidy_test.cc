@@ -88,6 +88,7 @@ const std::map<std::string, std::vector<std::set<std::string>>> floors = {
          {"network"},
          {"client_options.h", "health.h"},
          {"log.h", "records.h", "statistics.h", "status.h", "system", "text", "version.h"},
+         {"loop_iterator.h"},
      }},
     {"fencing",
      {

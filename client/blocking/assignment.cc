@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "client/blocking/statuses.h"
 #include "client/routing/retry.h"
 
 namespace fencepost::client {
@@ -71,20 +72,25 @@ void Assignment::move(Partition& partition, Start start, std::int64_t offset,
   partition.changed.set();
 }
 
-void Assignment::seek(Partition& partition, Start start, std::int64_t offset) {
+Failure Assignment::seek(Partition& partition, Start start, std::int64_t offset, bool is_replay) {
   follow_topic(partition);
-  const std::int64_t origin =
-      partition.start == Start::known ? partition.stream.position() : Checkpoint::nowhere;
+  review_progress(partition);
+  const TopicPartition& id = partition.stream.partition();
+  if (is_transactional_ && !is_replay && start != Start::latest)
+    if (const auto committed =
+            partition.checkpoint->passed_commit(std::max<std::int64_t>(offset, 0)))
+      return seek_behind_commit(id, *committed);
   move(partition, start, offset);
   const std::int64_t end = start == Start::earliest ? earliest_timestamp : latest_timestamp;
-  partition.checkpoint->note_seek(
-      {start == Start::known ? offset : end, origin, runtime_.host().event_number()});
-  partition.rewound_end = -1;
-  stranded_.erase(partition.stream.partition());
+  partition.checkpoint->note_seek(start == Start::known ? offset : end, is_replay);
+  loops_->note_seek(*partition.checkpoint);
+  // A replay of deleted records continues at the log start.
+  partition.rewound_end = is_replay ? offset + 1 : -1;
+  stranded_.erase(id);
   if (start == Start::known) partition.commit_floor = std::min(partition.commit_floor, offset);
-  awaits_poll_ = false;
-  has_sought_ = partition.is_sought = partition.is_stored_before_seek = true;
+  partition.is_sought = partition.is_stored_before_seek = true;
   partition.sought_at = runtime_.now();
+  return {};
 }
 
 void Assignment::set_paused(Partition& partition, bool is_paused) {
@@ -143,14 +149,15 @@ bool Assignment::take(PartitionStream& stream, BatchWriter& batch) const {
   return has_run_out;
 }
 
-void Assignment::note_taken(Partition& partition, Checkpoint::Position from,
-                            std::span<const ConsumedRecord> records) {
+void Assignment::note_taken(Partition& partition, Checkpoint::Position from, BatchWriter& batch,
+                            std::size_t first_index) {
+  const std::span<const ConsumedRecord> records = batch.records().subspan(first_index);
   Progress& progress = partition.progress;
   const bool is_further = partition.stream.position() > progress.furthest;
   if (is_further) progress.furthest = partition.stream.position();
   if (records.empty()) {
     // Only markers and aborted records were waiting.
-    if (is_further && !(is_transactional_ && partition.checkpoint->awaits_commit()))
+    if (is_further && !(is_transactional_ && partition.checkpoint->state().work.is_uncommitted()))
       progress.awaited_since.reset();
     return;
   }
@@ -159,9 +166,10 @@ void Assignment::note_taken(Partition& partition, Checkpoint::Position from,
   if (first.offset != from.offset) from = {first.offset, first.leader_epoch};
   if (std::exchange(partition.batch_number, batch_number_) != batch_number_)
     partition.batch_start = from;
-  delivered_count_ += records.size();
   partition.delivered_topic_id = partition.topic_id;
-  partition.checkpoint->note_delivery(from, records.back().offset + 1, last_poll_, now);
+  const Checkpoint::Delivery delivery{first.offset, records.back().offset + 1, last_poll_};
+  partition.checkpoint->note_delivery(delivery, from.leader_epoch, now);
+  batch.add_run(loops_, partition.checkpoint, delivery);
   if (std::exchange(progress.last_batch, first.offset) >= first.offset)
     ++progress.repeats;
   else if (first.offset >= partition.rewound_end && !is_transactional_)
@@ -179,7 +187,7 @@ Failure Assignment::drain(BatchWriter& batch) {
     const std::size_t size = batch.size();
     const Checkpoint::Position from{partition->stream.position(), partition->stream.leader_epoch()};
     const bool has_more = partition->is_ready && !has_problem && !take(partition->stream, batch);
-    note_taken(*partition, from, {batch.batch().begin() + size, batch.batch().end()});
+    note_taken(*partition, from, batch, size);
     if (has_more) {
       ready_.push_back(partition);
       break;

@@ -7,7 +7,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <span>
 #include <vector>
 
 #include "client/blocking/batch_writer.h"
@@ -92,18 +91,20 @@ class Assignment {
   // The offset and its epoch count only for Start::known.
   static void move(Partition& partition, Start start, std::int64_t offset = -1,
                    std::int32_t leader_epoch = -1);
-  // The same for the application, whose offset is for the topic that has the name now.
-  void seek(Partition& partition, Start start, std::int64_t offset);
+  // The same for the application, whose offset is for the topic that has the name now. Fails for a
+  // consumer in transactions if it goes behind the committed offset without `is_replay`.
+  Failure seek(Partition& partition, Start start, std::int64_t offset, bool is_replay);
   static void set_paused(Partition& partition, bool is_paused);
   // Tells the partition's Checkpoint.
   void note_position(Partition& partition) const;
-  // The transaction that began at this event is for all uncommitted records.
-  void claim(std::uint64_t begin, std::uint64_t first_output);
+  // A transaction is for all uncommitted records.
+  void claim();
   // Sends every partition to its resume position. That asks the group unless the caller, or the
   // producer, knows that the transaction is aborted.
   void rewind(bool is_aborted);
-  // The same for one partition. It does not count as an interruption.
-  void rewind(Partition& partition, bool is_aborted);
+  // Sends partitions back to the records that a loop has left unfinished, with a warning.
+  void return_to_unfinished();
+  [[nodiscard]] const std::shared_ptr<LoopLog>& loops() const { return loops_; }
   // Whether the application has got records since their last commit or rewind.
   [[nodiscard]] bool has_uncommitted() const;
   // What the group must have so that the next owners of these removed partitions skip nothing.
@@ -113,16 +114,13 @@ class Assignment {
   void warn_of_stranded();
   // A partition that has gone with uncommitted records since the last rewind, or whose topic has.
   [[nodiscard]] const std::optional<TopicPartition>& orphaned() const { return orphaned_; }
-  // Returns whether there was one.
-  bool forget_orphaned() { return std::exchange(orphaned_, std::nullopt).has_value(); }
   // Counts rewinds and losses of the group's session.
   [[nodiscard]] std::uint64_t interruptions() const { return interruptions_; }
   void note_loss() { ++interruptions_; }
-  // Whether records were rewound, and the application has neither polled nor sought since.
-  [[nodiscard]] bool awaits_poll() const { return awaits_poll_; }
+  // The event of the first poll after records were rewound; the greatest one until that poll.
+  [[nodiscard]] std::uint64_t resumed_at() const { return resumed_at_; }
   void note_poll();
   [[nodiscard]] std::uint64_t last_poll() const { return last_poll_; }
-  [[nodiscard]] std::uint64_t delivered_count() const { return delivered_count_; }
 
   [[nodiscard]] bool has_news() const { return !ready_.empty(); }
   // Takes records of the partitions in turn. A problem is returned only with an empty batch.
@@ -137,6 +135,8 @@ class Assignment {
   void finish_batch() { ++batch_number_; }
   // Whether the last poll has returned records that are neither finished nor committed.
   [[nodiscard]] bool has_open_batch() const;
+  // Lowers the positions that pass a record which a loop has not finished, or not yet.
+  void exclude_unfinished(std::vector<CommittedOffset>& offsets) const;
   // Lowers the positions that pass a record which the application may not have finished.
   void exclude_open_batch(std::vector<CommittedOffset>& offsets) const;
   // Those of positions() that do not move the group backwards, without an unfinished batch.
@@ -167,8 +167,8 @@ class Assignment {
   asio::awaitable<void> look_up_end(Pointer partition);
   asio::awaitable<void> look_up_committed();
   bool take(PartitionStream& stream, BatchWriter& batch) const;
-  void note_taken(Partition& partition, Checkpoint::Position from,
-                  std::span<const ConsumedRecord> records);
+  void note_taken(Partition& partition, Checkpoint::Position from, BatchWriter& batch,
+                  std::size_t first_index);
   void take_committed(const Pointer& partition, const FetchedOffset& fetched, bool is_confirmed);
   void take_poll(const Pointer& partition, const Result<Fetched>& fetched);
   void reset_out_of_range(const Pointer& partition, const Fetched& fetched);
@@ -183,6 +183,7 @@ class Assignment {
   void take_end(const Pointer& partition, std::int64_t offset);
 
   // In assignment_rewinds.cc.
+  void rewind(Partition& partition, bool is_aborted);
   static void go_to(Partition& partition, Checkpoint::Position position);
   void note_departure(Partition& partition);
   void recover_stranded(Partition& partition, std::int64_t group_offset);
@@ -202,6 +203,7 @@ class Assignment {
   Fetcher fetcher_;
   OffsetLister lister_;
   GroupMember group_;  // never joins
+  std::shared_ptr<LoopLog> loops_ = std::make_shared<LoopLog>(runtime_.monitor());
   std::map<TopicPartition, Pointer> partitions_;
   std::map<std::string, Uuid> topic_ids_;  // kept when the group takes a deleted topic away
   std::deque<Pointer> ready_;
@@ -212,12 +214,10 @@ class Assignment {
   std::vector<std::pair<Pointer, std::uint64_t>> stuck_;
   std::uint64_t last_poll_ = 0;     // an event
   std::uint64_t batch_number_ = 1;  // all earlier batches are finished
-  std::uint64_t delivered_count_ = 0;
+  std::uint64_t resumed_at_ = 0;
   Instant progressed_at_ = runtime_.now();
   bool is_transactional_ = settings_.is_exactly_once;
   bool has_rewound_ = false;
-  bool has_sought_ = false;  // since the last poll
-  bool awaits_poll_ = false;
   bool is_subscribed_ = false;
   bool is_looking_up_committed_ = false;
 };

@@ -53,7 +53,7 @@ void Assignment::review_progress(Partition& partition) {
   const PartitionStream& stream = partition.stream;
   partition.progress.has_unread =
       !partition.is_paused && stream.position() < stream.high_watermark();
-  const bool awaits_commit = is_transactional_ && partition.checkpoint->awaits_commit();
+  const bool awaits_commit = is_transactional_ && state.work.is_uncommitted();
   const bool has_backlog = !stream.is_caught_up() || partition.progress.has_unread || awaits_commit;
   std::optional<Instant>& since = partition.progress.awaited_since;
   if (partition.is_paused || !has_backlog)

@@ -47,6 +47,17 @@ bool Assignment::has_open_batch() const {
   });
 }
 
+void Assignment::exclude_unfinished(std::vector<CommittedOffset>& offsets) const {
+  const LoopLog::Partitions unfinished = loops_->unfinished();
+  if (unfinished.empty()) return;
+  for (CommittedOffset& offset : offsets) {
+    const auto it = unfinished.find(find(offset.partition)->checkpoint.get());
+    if (it == unfinished.end() || offset.offset <= it->second.offset) continue;
+    offset.offset = it->second.offset;
+    offset.leader_epoch = -1;
+  }
+}
+
 // A stored offset, or a commit within the batch, says how far the application has got.
 void Assignment::exclude_open_batch(std::vector<CommittedOffset>& offsets) const {
   if (settings_.commits_stored_offsets) return;
@@ -64,6 +75,7 @@ void Assignment::exclude_open_batch(std::vector<CommittedOffset>& offsets) const
 std::vector<CommittedOffset> Assignment::automatic_offsets() {
   std::vector<CommittedOffset> offsets = positions(false);
   exclude_open_batch(offsets);
+  exclude_unfinished(offsets);
   std::erase_if(offsets, [this](const CommittedOffset& it) {
     const Partition& partition = *find(it.partition);
     const bool is_floor_unknown = partition.start == Start::committed;
@@ -79,8 +91,9 @@ void Assignment::note_committing(const CommittedOffset& offset) const {
   if (partition == nullptr ||
       (!offset.topic_id.is_zero() && offset.topic_id != partition->topic_id))
     return;
-  if (!partition->is_stored_before_seek || partition->stored != offset)
-    partition->commit_floor = std::max(partition->commit_floor, offset.offset);
+  if (partition->is_stored_before_seek && partition->stored == offset) return;
+  partition->commit_floor = std::max(partition->commit_floor, offset.offset);
+  partition->checkpoint->note_finished(offset.offset);
 }
 
 void Assignment::note_committed(const std::vector<CommittedOffset>& offsets) {

@@ -1,5 +1,5 @@
-// How an Assignment delivers uncommitted records again: after an abort, and after a rebalance in
-// which auto.offset.reset=latest would skip them.
+// How an Assignment delivers uncommitted records again: after an abort, after a loop that was left
+// early, and after a rebalance in which auto.offset.reset=latest would skip them.
 #include <algorithm>
 
 #include "client/blocking/assignment.h"
@@ -12,10 +12,9 @@ void Assignment::note_position(Partition& partition) const {
     partition.checkpoint->note_position({stream.position(), stream.leader_epoch()}, runtime_.now());
 }
 
-void Assignment::claim(std::uint64_t begin, std::uint64_t first_output) {
+void Assignment::claim() {
   is_transactional_ = true;
-  for (const auto& [id, partition] : partitions_)
-    partition->checkpoint->claim(begin, first_output, last_poll_);
+  for (const auto& [id, partition] : partitions_) partition->checkpoint->claim();
 }
 
 bool Assignment::has_uncommitted() const {
@@ -27,7 +26,7 @@ bool Assignment::has_uncommitted() const {
 void Assignment::rewind(bool is_aborted) {
   ++interruptions_;
   has_rewound_ = true;
-  if (has_uncommitted()) awaits_poll_ = true;
+  if (has_uncommitted()) resumed_at_ = UINT64_MAX;
   orphaned_.reset();
   for (const auto& [id, partition] : partitions_) rewind(*partition, is_aborted);
 }
@@ -41,7 +40,7 @@ void Assignment::rewind(Partition& partition, bool is_aborted) {
   if (is_aborted) partition.checkpoint->note_abort();
   // Only a generation keeps other consumers from committing for this partition.
   if (!is_subscribed_) partition.checkpoint->distrust_group_offset();
-  const Checkpoint::Position resume = partition.checkpoint->rewind(last_poll_);
+  const Checkpoint::Position resume = partition.checkpoint->rewind();
   if (resume.offset == Checkpoint::nowhere || partition.start == Start::committed ||
       stranded_.contains(partition.stream.partition()))
     move(partition, Start::committed);
@@ -53,12 +52,39 @@ void Assignment::rewind(Partition& partition, bool is_aborted) {
     stuck_.emplace_back(partitions_.at(partition.stream.partition()), partition.moves);
 }
 
+void Assignment::return_to_unfinished() {
+  const LoopLog::Partitions unfinished = loops_->take_left();
+  if (unfinished.empty()) return;
+  std::string first;
+  for (const auto& [id, partition] : partitions_) {
+    const auto found = unfinished.find(partition->checkpoint.get());
+    if (found == unfinished.end() || follow_topic(*partition)) continue;
+    const auto [offset, is_in_hand] = found->second;
+    partition->checkpoint->note_unfinished(offset);
+    partition->rewound_end = std::max(partition->rewound_end, offset + 1);
+    move(*partition, Start::known, offset);
+    // A record that keeps failing must neither flood the broker nor starve the other partitions.
+    if (is_in_hand && offset == partition->progress.last_batch)
+      partition->not_before = runtime_.now() + settings_.membership.retry_backoff;
+    if (is_in_hand || first.empty())
+      first = "offset " + std::to_string(offset) + " of " + to_string(id);
+  }
+  if (!first.empty())
+    runtime_.cluster().warn("unfinished batch",
+                            "a loop has left its batch at " + first +
+                                ", so the records from there on come again; to skip a bad record, "
+                                "catch inside the loop, and to drop the rest, call "
+                                "Batch::skip_rest()",
+                            WarningCause::unfinished_batch);
+}
+
 void Assignment::note_poll() {
   finish_batch();
-  awaits_poll_ = false;
   last_poll_ = runtime_.host().event_number();
-  if (std::exchange(has_sought_, false))
-    for (const auto& [id, partition] : partitions_) partition->checkpoint->note_poll(last_poll_);
+  resumed_at_ = std::min(resumed_at_, last_poll_);
+  // Without a commit of its own to come, the application may keep a batch and search it.
+  if (settings_.auto_commit_interval || settings_.membership.member.group_id.empty())
+    loops_->finish_batches(last_poll_);
   for (const auto& [partition, moves] : std::exchange(stuck_, {}))
     if (partition->moves == moves && !partition->is_paused &&
         !partition->checkpoint->state().staged)

@@ -71,6 +71,16 @@ void Assignment::take_end(const Pointer& partition, std::int64_t offset) {
           partition,
           Problem{Scope::partition, Cause::invalid, cause + " is beyond the end of the log",
                   "reset the group's offset", ErrorCode::offset_out_of_range});
+    // A new group that has read nothing is no worse off than one that starts now.
+    const bool has_started = partition->commit_floor >= 0 || partition->progress.last_batch >= 0;
+    if (settings_.stops_at_deleted_input && has_started && offset > *lost)
+      return make_ready(
+          partition,
+          Problem{Scope::partition, Cause::invalid,
+                  "the input from " + cause + " was deleted before it was processed, and the log " +
+                      "now starts at " + std::to_string(offset),
+                  "to continue without it, reset the group's offset, or set auto.offset.reset",
+                  ErrorCode::offset_out_of_range});
     // The log has lost its end and not its start, so the next refusal follows auto.offset.reset.
     if (offset < *lost && std::exchange(partition->rewound_end, -1) > *lost)
       return move(*partition, Start::known, *lost, partition->stream.leader_epoch());
@@ -84,7 +94,8 @@ void Assignment::take_end(const Pointer& partition, std::int64_t offset) {
   }
   if (partition->is_sought || partition->out_of_range)
     partition->commit_floor = std::min(partition->commit_floor, offset);
-  if (!partition->is_sought) partition->checkpoint->note_reset(offset);
+  if (!partition->is_sought)
+    partition->checkpoint->note_reset(offset, partition->start != Start::earliest);
   move(*partition, Start::known, offset);
 }
 

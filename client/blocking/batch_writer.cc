@@ -18,6 +18,7 @@ BatchWriter::BatchWriter(Batch& batch, std::size_t records_max, std::size_t byte
   batch.ends_.clear();
   batch.storage_.clear();
   batch.names_.clear();
+  batch.source_.reset();
 }
 
 // The vector of headers may have moved while it grew, so only the sizes of the spans are right.
@@ -71,6 +72,12 @@ bool BatchWriter::take_from(PartitionStream& stream) {
     taken.headers = std::span(batch_.headers_).last(static_cast<std::size_t>(record->header_count));
   }
   return false;
+}
+
+void BatchWriter::add_run(const std::shared_ptr<LoopLog>& log,
+                          std::shared_ptr<Checkpoint> checkpoint, Checkpoint::Delivery delivery) {
+  if (batch_.source_ == nullptr) (batch_.source_ = std::make_shared<BatchSource>())->log = log;
+  batch_.source_->runs.push_back({std::move(checkpoint), batch_.size(), delivery});
 }
 
 void BatchWriter::add_end(const PartitionStream& stream) {

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <string_view>
 
+#include "client/blocking/loop_log.h"
 #include "client/consumer/fetcher.h"
 #include "client/records.h"
 
@@ -24,8 +25,12 @@ class BatchWriter {
   void set_records_max(std::size_t records_max) { records_max_ = records_max; }
   // Takes records until the batch is full. Returns true if the stream ran out first.
   bool take_from(PartitionStream& stream);
+  // Says where the records since the last call have come from.
+  void add_run(const std::shared_ptr<LoopLog>& log, std::shared_ptr<Checkpoint> checkpoint,
+               Checkpoint::Delivery delivery);
   void add_end(const PartitionStream& stream);
   [[nodiscard]] const Batch& batch() const { return batch_; }
+  [[nodiscard]] std::span<const ConsumedRecord> records() const { return batch_.records_; }
   [[nodiscard]] bool is_full() const;
   [[nodiscard]] std::size_t size() const { return batch_.size(); }
   [[nodiscard]] bool is_empty() const { return batch_.empty() && batch_.ends_.empty(); }

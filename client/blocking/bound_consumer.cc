@@ -2,22 +2,23 @@
 
 namespace fencepost::client {
 
-Failure BoundConsumer::bind(std::uint64_t event, std::uint64_t last_abort) const {
-  const Lock lock = monitor_->enter();
-  receiver_->failed_batch().note_binding(last_abort);
-  return receiver_->join_transaction(event);
+namespace {
+
+Problem voided_records() {
+  return wrong_call("the records that were polled before abort() or rewind() are void",
+                    "call abort(), and poll before you send or commit: the records come again");
 }
 
-Failure BoundConsumer::begin(std::uint64_t event, std::uint64_t last_abort) {
-  begin_event_ = event;
+}  // namespace
+
+Failure BoundConsumer::bind(bool begins) {
+  has_begun_ = begins;
   const Lock lock = monitor_->enter();
-  receiver_->failed_batch().note_binding(last_abort);
-  receiver_->failed_batch().note_begin();
   interruptions_ = receiver_->assignment().interruptions();
-  return receiver_->join_transaction(event);
+  return receiver_->join_transaction();
 }
 
-Failure BoundConsumer::take_offsets(std::uint64_t first_output, std::uint64_t output_count,
+Failure BoundConsumer::take_offsets(std::uint64_t first_output, std::uint64_t last_abort,
                                     std::vector<CommittedOffset>& offsets,
                                     ConsumerGroupMetadata& group) const {
   const Lock lock = monitor_->enter();
@@ -27,8 +28,8 @@ Failure BoundConsumer::take_offsets(std::uint64_t first_output, std::uint64_t ou
   if (std::uncaught_exceptions() > exceptions_)
     return wrong_call("an exception may have interrupted the last batch", "call abort()");
   Assignment& assignment = receiver_->assignment();
-  assignment.claim(begin_event_, first_output);
-  Failure unsettled = receiver_->failed_batch().settle(first_output, output_count);
+  assignment.claim();
+  assignment.return_to_unfinished();
   offsets = assignment.delivered_positions(false);
   group = receiver_->group_metadata();
   if (const std::optional<TopicPartition>& id = assignment.orphaned())
@@ -39,13 +40,17 @@ Failure BoundConsumer::take_offsets(std::uint64_t first_output, std::uint64_t ou
   if (assignment.interruptions() != interruptions_)
     return Problem{Scope::transaction, Cause::rebalanced,
                    "the consumer lost its group session, or was rewound, during the transaction"};
-  if (first_output != 0 && assignment.awaits_poll())
-    return wrong_call("the consumer was rewound, so its last records will come again",
-                      "call abort(), and poll instead of sending their output again");
-  if (unsettled) return unsettled;
+  if ((first_output != 0 ? first_output : assignment.last_poll()) < assignment.resumed_at())
+    return voided_records();
   for (const CommittedOffset& it : offsets) {
     const Checkpoint::Work work = assignment.find(it.partition)->checkpoint->state().work;
     if (!work.is_uncommitted()) continue;
+    if (work.first_poll < last_abort && assignment.last_poll() < last_abort)
+      return voided_records();
+    if (work.first_poll < last_abort)
+      return Problem{Scope::transaction, Cause::aborted,
+                     "abort() came before the consumer was bound, and could not rewind " +
+                         to_string(it.partition)};
     if (receiver_->has_stored() && !work.is_handed_back && work.stored_end < work.end)
       return wrong_call(
           "begin(consumer) commits every polled record, but store_offset() has left "
@@ -56,27 +61,23 @@ Failure BoundConsumer::take_offsets(std::uint64_t first_output, std::uint64_t ou
   return {};
 }
 
-void BoundConsumer::rewind(std::uint64_t first_output) const {
+void BoundConsumer::rewind() const {
   const Lock lock = monitor_->enter();
-  if (!monitor_->is_closed() && !receiver_->join_transaction(begin_event_, first_output))
-    receiver_->rewind(true);
+  if (monitor_->is_closed() || receiver_->join_transaction()) return;
+  if (!has_begun_ && !receiver_->assignment().has_uncommitted()) return;
+  receiver_->assignment().rewind(true);
+  // A scope guard's abort() would otherwise repeat a filtered batch for ever, in silence.
+  if (!has_begun_)
+    receiver_->runtime().cluster().warn(
+        "failed batch",
+        "abort() was called while polled records were in no transaction, so they come again; if "
+        "they need no output, call begin(consumer) and commit() before abort()",
+        WarningCause::transaction);
 }
 
-bool BoundConsumer::has_uncommitted() const {
+bool BoundConsumer::is_closed() const {
   const Lock lock = monitor_->enter();
-  return !monitor_->is_closed() && receiver_->assignment().has_uncommitted();
-}
-
-bool BoundConsumer::has_polled_since(std::uint64_t event) const {
-  const Lock lock = monitor_->enter();
-  return !monitor_->is_closed() && receiver_->assignment().last_poll() >= event;
-}
-
-void BoundConsumer::fail_batch(std::uint64_t abort, FailedBatch::Blame blame,
-                               bool is_demanded) const {
-  const Lock lock = monitor_->enter();
-  if (!monitor_->is_closed() && !receiver_->join_transaction(between_transactions))
-    receiver_->failed_batch().mark(abort, blame, is_demanded);
+  return monitor_->is_closed();
 }
 
 }  // namespace fencepost::client

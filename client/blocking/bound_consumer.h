@@ -3,7 +3,6 @@
 #pragma once
 
 #include <exception>
-#include <limits>
 #include <memory>
 #include <vector>
 
@@ -17,34 +16,27 @@ class BoundConsumer {
   BoundConsumer(std::shared_ptr<Monitor> monitor, Receiver& receiver)
       : monitor_(std::move(monitor)), receiver_(&receiver) {}
 
-  // For init(consumer). The events are of this call, and of the producer's last abort().
-  [[nodiscard]] Failure bind(std::uint64_t event, std::uint64_t last_abort) const;
-  // The same for begin(consumer).
-  Failure begin(std::uint64_t event, std::uint64_t last_abort);
-  void end() { begin_event_ = between_transactions; }
-  [[nodiscard]] bool has_begun() const { return begin_event_ != between_transactions; }
-  // The arguments of Sender::send_offsets(), or why the transaction must not commit.
-  Failure take_offsets(std::uint64_t first_output, std::uint64_t output_count,
+  // For init(consumer), and for begin(consumer) if `begins`.
+  Failure bind(bool begins);
+  void end() { has_begun_ = false; }
+  [[nodiscard]] bool has_begun() const { return has_begun_; }
+  // The arguments of Sender::send_offsets(), or why the transaction must not commit. The events are
+  // of its first record, or 0, and of the producer's last abort().
+  Failure take_offsets(std::uint64_t first_output, std::uint64_t last_abort,
                        std::vector<CommittedOffset>& offsets, ConsumerGroupMetadata& group) const;
-  void rewind(std::uint64_t first_output) const;
-  [[nodiscard]] bool has_uncommitted() const;
-  [[nodiscard]] bool has_polled_since(std::uint64_t event) const;
-  // As FailedBatch::mark().
-  void fail_batch(std::uint64_t abort, FailedBatch::Blame blame, bool is_demanded) const;
-
-  // These two take no lock.
+  // Outside a transaction, it does nothing unless records are uncommitted.
+  void rewind() const;
+  [[nodiscard]] bool is_closed() const;
+  // It takes no lock.
   [[nodiscard]] bool is_same(const BoundConsumer& other) const {
     return monitor_ == other.monitor_;
   }
-  [[nodiscard]] bool is_destroyed() const { return monitor_.use_count() == 1; }
 
  private:
-  static constexpr std::uint64_t between_transactions = std::numeric_limits<std::uint64_t>::max();
-
   std::shared_ptr<Monitor> monitor_;
   Receiver* receiver_;
   std::uint64_t interruptions_ = 0;  // of the assignment, at begin()
-  std::uint64_t begin_event_ = between_transactions;
+  bool has_begun_ = false;
   int exceptions_ = std::uncaught_exceptions();
 };
 

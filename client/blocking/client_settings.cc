@@ -109,6 +109,7 @@ ReceiverSettings read_receiver(SettingReader& reader, bool is_session) {
   receiver.membership.max_poll_interval = receiver.membership.member.rebalance_timeout;
   receiver.fetcher = read_fetcher(reader);
   receiver.is_exactly_once = is_session;
+  receiver.stops_at_deleted_input = is_session && !reader.is_set("auto.offset.reset");
   receiver.offset_reset = read_offset_reset(reader);
   receiver.reset_age_ms = parse_by_duration(reader.word("auto.offset.reset"));
   Duration interval{};

@@ -29,6 +29,7 @@ struct ReceiverSettings {
   OffsetReset offset_reset = OffsetReset::earliest;
   std::optional<std::int64_t> reset_age_ms;  // by_duration, which goes back from `latest`
   bool is_exactly_once = false;  // an offset that is out of range must not skip or repeat records
+  bool stops_at_deleted_input = false;
   std::optional<Duration> auto_commit_interval;
   Duration api_timeout{};
   bool commits_stored_offsets = false;  // instead of the positions

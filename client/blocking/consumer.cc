@@ -46,20 +46,26 @@ struct Consumer::State {
   }
 
   Status change(const TopicPartition& id,
-                const std::function<void(Assignment::Partition&)>& action) {
+                const std::function<Failure(Assignment::Partition&)>& action) {
     const Lock lock = enter();
     if (runtime.failure()) return runtime.report(runtime.failure());
     Assignment::Partition* partition = receiver.assignment().find(id);
     if (partition == nullptr)
       return runtime.report(wrong_call(to_string(id) + " is not assigned to this consumer",
                                        "after subscribe(), wait for on_assigned"));
-    action(*partition);
-    return {};
+    return runtime.report(action(*partition));
   }
-  Status move(const TopicPartition& id, Assignment::Start start, std::int64_t offset = -1) {
-    return change(id, [&](Assignment::Partition& it) {
-      receiver.assignment().seek(it, start, offset);
-      receiver.failed_batch().note_seek(id);
+  Status move(const TopicPartition& id, Assignment::Start start, std::int64_t offset = -1,
+              bool is_replay = false) {
+    if (start == Assignment::Start::known && offset < 0)
+      return runtime.report(wrong_call("the offset " + std::to_string(offset) + " is negative",
+                                       "use seek_to_beginning() or seek_to_end()"));
+    return change(id, [&](auto& it) { return receiver.seek(it, start, offset, is_replay); });
+  }
+  Status set_paused(const TopicPartition& id, bool is_paused) {
+    return change(id, [is_paused](Assignment::Partition& it) {
+      Assignment::set_paused(it, is_paused);
+      return Failure();
     });
   }
 
@@ -187,7 +193,7 @@ BoundConsumer Consumer::bind() {
 
 Status Consumer::rewind() {
   const Lock lock = state_->enter();
-  if (!state_->runtime.failure()) state_->receiver.rewind(false);
+  if (!state_->runtime.failure()) state_->receiver.assignment().rewind(false);
   return state_->runtime.report(state_->runtime.failure());
 }
 
@@ -195,16 +201,15 @@ std::optional<std::int64_t> Consumer::position(const TopicPartition& partition) 
   const Lock lock = state_->enter();
   const Assignment::Partition* assigned = state_->receiver.assignment().find(partition);
   if (assigned == nullptr || assigned->start != Assignment::Start::known) return std::nullopt;
-  const auto resume = state_->receiver.failed_batch().resume_position(partition);
-  return resume ? resume->offset : assigned->stream.position();
+  return assigned->stream.position();
 }
 
 Status Consumer::seek(const TopicPartition& partition, std::int64_t offset) {
-  if (offset < 0)
-    return state_->runtime.report(
-        wrong_call("seek() was given the offset " + std::to_string(offset),
-                   "use seek_to_beginning() or seek_to_end()"));
   return state_->move(partition, Assignment::Start::known, offset);
+}
+
+Status Consumer::replay(const TopicPartition& partition, std::int64_t offset) {
+  return state_->move(partition, Assignment::Start::known, offset, true);
 }
 
 Status Consumer::seek_to_beginning(const TopicPartition& partition) {
@@ -216,17 +221,19 @@ Status Consumer::seek_to_end(const TopicPartition& partition) {
 }
 
 Status Consumer::pause(const TopicPartition& partition) {
-  return state_->change(partition, [](auto& it) { Assignment::set_paused(it, true); });
+  return state_->set_paused(partition, true);
 }
 
 Status Consumer::resume(const TopicPartition& partition) {
-  return state_->change(partition, [](auto& it) { Assignment::set_paused(it, false); });
+  return state_->set_paused(partition, false);
 }
 
 Status Consumer::close(std::chrono::milliseconds timeout) {
   Lock lock = state_->enter();
-  if (!state_->is_unwinding() && !state_->receiver.may_rebalance())
+  if (!state_->is_unwinding() && !state_->receiver.may_rebalance()) {
+    state_->receiver.assignment().return_to_unfinished();
     state_->receiver.assignment().finish_batch();
+  }
   return state_->close(lock, bounded(timeout));
 }
 

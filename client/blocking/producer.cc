@@ -42,19 +42,17 @@ struct Producer::State {
   Failure commit_bound(Lock& lock) {
     std::vector<CommittedOffset> offsets;
     ConsumerGroupMetadata group;
-    const BoundConsumer source = consumers.back();
+    const BoundConsumer source = *consumer;
     const std::uint64_t first_output = sender.first_output();
-    const std::uint64_t output_count = sender.output_count();
     lock.unlock();
-    const Failure refusal = source.take_offsets(first_output, output_count, offsets, group);
+    const Failure refusal = source.take_offsets(first_output, last_abort, offsets, group);
     lock.lock();
-    has_refusal = refusal.has_value();
     if (refusal) sender.note_failure(*refusal);
     // commit() reports its failure.
     if (const Failure unsent = sender.send_offsets(lock, std::move(offsets), group))
       sender.note_failure(*unsent);
     Failure failure = sender.commit(lock);
-    if (!failure && !consumers.empty()) consumers.back().end();
+    if (!failure && consumer) consumer->end();
     if (!failure) return {};
     if (failure->scope == Scope::client)
       release_consumer(lock);
@@ -63,59 +61,38 @@ struct Producer::State {
     return failure;
   }
 
-  void bind(BoundConsumer source) {
-    std::erase_if(consumers,
-                  [&](const auto& it) { return it.is_same(source) || it.is_destroyed(); });
-    for (BoundConsumer& it : consumers) it.end();
-    consumers.push_back(std::move(source));
+  // With two consumers, abort() could not tell whose batch the application has dropped.
+  Failure may_bind(const BoundConsumer& source) {
+    Lock lock = enter();
+    if (!consumer || consumer->is_same(source) || !lock.owns_lock()) return {};
+    const BoundConsumer other = *consumer;
+    lock.unlock();
+    if (other.is_closed()) return {};
+    return wrong_call("the producer is bound to another consumer",
+                      "give each consumer a producer of its own, or use begin(), send_offsets() "
+                      "and rewind() for all of them");
   }
 
-  // Rewinds the consumer of the transaction, and returns whether there is one.
-  bool rewind_consumer(Lock& lock) {
-    if (consumers.empty() || !consumers.back().has_begun() || !lock.owns_lock()) return false;
-    const BoundConsumer source = consumers.back();
-    const std::uint64_t first_output = sender.first_output();
-    consumers.back().end();
+  void rewind_consumer(Lock& lock) {
+    if (!consumer || !lock.owns_lock()) return;
+    const BoundConsumer source = *consumer;
+    consumer->end();
     lock.unlock();
-    source.rewind(first_output);
-    lock.lock();
-    return true;
-  }
-
-  // The application may have dropped the batch of any bound consumer.
-  void fail_batches(Lock& lock) {
-    if (!lock.owns_lock()) return;
-    int batches = rewind_consumer(lock) ? 1 : 0;
-    const std::vector<BoundConsumer> all = consumers;
-    const std::uint64_t last_begin = sender.last_begin();
-    const bool is_demanded = std::exchange(has_refusal, false);
-    lock.unlock();
-    for (const BoundConsumer& it : all) batches += it.has_uncommitted() ? 1 : 0;
-    for (const BoundConsumer& it : all) {
-      using Blame = FailedBatch::Blame;
-      const bool is_last = &it == &all.back();
-      // A batch that was held through another consumer's transaction may meet that one's scope
-      // guard.
-      const bool is_sole = batches <= 1 && (is_last || it.has_polled_since(last_begin));
-      const Blame doubtful = is_last ? Blame::likely : Blame::unlikely;
-      const Blame sole = all.size() == 1 ? Blame::certain : Blame::sole;
-      it.fail_batch(last_abort, is_sole ? sole : doubtful, is_demanded);
-    }
+    source.rewind();
     lock.lock();
   }
 
   // Records that were polled between transactions may go to the next producer.
   void release_consumer(Lock& lock) {
-    rewind_consumer(lock);
-    if (lock.owns_lock()) consumers.clear();
+    if (consumer && consumer->has_begun()) rewind_consumer(lock);
+    if (lock.owns_lock()) consumer.reset();
   }
 
   [[nodiscard]] Lock enter() const { return runtime.monitor()->enter(); }
 
   Runtime runtime;
   Sender sender{runtime};
-  std::vector<BoundConsumer> consumers;  // an open transaction is for the last
-  bool has_refusal = false;              // that one has refused the commit
+  std::optional<BoundConsumer> consumer;
   // An event. The abort of a plain transaction does not count.
   std::atomic<std::uint64_t> last_abort = 0;
   Readiness readiness{runtime, [this] { return sender.reports().due_count() > 0; }};
@@ -183,9 +160,10 @@ Status Producer::init() {
 
 Status Producer::init(Consumer& consumer) {
   BoundConsumer source = consumer.bind();
-  Failure failure = source.bind(state_->runtime.host().event_number(), state_->last_abort);
+  if (const Failure misuse = state_->may_bind(source)) return state_->runtime.report(misuse);
+  Failure failure = source.bind(false);
   Lock lock = state_->enter();
-  if (!failure && !state_->sender.is_open()) state_->bind(std::move(source));
+  if (!failure && !state_->sender.is_open()) state_->consumer = std::move(source);
   if (!failure) failure = state_->sender.init(lock);
   return state_->runtime.report(failure);
 }
@@ -193,23 +171,24 @@ Status Producer::init(Consumer& consumer) {
 Status Producer::begin() {
   Lock lock = state_->enter();
   const Failure failure = state_->sender.begin(lock);
-  if (!failure) state_->consumers.clear();
+  if (!failure) state_->consumer.reset();
   return state_->runtime.report(failure);
 }
 
 Status Producer::begin(Consumer& consumer) {
   BoundConsumer source = consumer.bind();
-  Failure failure = source.begin(state_->runtime.host().event_number(), state_->last_abort);
+  if (const Failure misuse = state_->may_bind(source)) return state_->runtime.report(misuse);
+  Failure failure = source.bind(true);
   Lock lock = state_->enter();
   if (!failure) failure = state_->sender.begin(lock);
-  if (!failure || !state_->sender.is_open()) state_->bind(std::move(source));
+  if (!failure || !state_->sender.is_open()) state_->consumer = std::move(source);
   return state_->runtime.report(failure);
 }
 
 Status Producer::send_offsets(const std::vector<CommittedOffset>& offsets,
                               const ConsumerGroupMetadata& group) {
   Lock lock = state_->enter();
-  if (!state_->consumers.empty() && state_->sender.is_open())
+  if (state_->consumer && state_->sender.is_open())
     state_->sender.note_failure(wrong_call("send_offsets() was called after begin(consumer)",
                                            "call abort(); to choose the offsets, use begin()"));
   return state_->runtime.report(state_->sender.send_offsets(lock, offsets, group));
@@ -217,17 +196,17 @@ Status Producer::send_offsets(const std::vector<CommittedOffset>& offsets,
 
 Status Producer::commit() {
   Lock lock = state_->enter();
-  if (!state_->consumers.empty() && state_->sender.is_open() && lock.owns_lock())
+  if (state_->consumer && state_->sender.is_open() && lock.owns_lock())
     return state_->runtime.report(state_->commit_bound(lock));
   return state_->runtime.report(state_->sender.commit(lock));
 }
 
 Status Producer::abort() {
   Lock lock = state_->enter();
-  if (!state_->consumers.empty() || !state_->sender.is_open())
+  if (state_->consumer || !state_->sender.is_open())
     state_->last_abort = state_->runtime.host().event_number();
   const Failure failure = state_->sender.abort(lock);
-  state_->fail_batches(lock);
+  state_->rewind_consumer(lock);
   return state_->runtime.report(failure);
 }
 

@@ -207,7 +207,7 @@ bool Receiver::may_deliver() const {
 }
 
 bool Receiver::has_news() const {
-  return is_woken_ || commits_.has_due_callback() || failed_batch_.is_pending() || may_deliver() ||
+  return is_woken_ || commits_.has_due_callback() || refused_seek_ || may_deliver() ||
          (subscription_ != nullptr && (subscription_->has_news() || subscription_->denial));
 }
 
@@ -247,6 +247,7 @@ Failure Receiver::fence_late_offsets(Lock& lock) {
 
 Failure Receiver::poll(Lock& lock, BatchWriter& writer, Duration timeout) {
   if (Failure failure = may_rebalance()) return failure;
+  assignment_.return_to_unfinished();
   if (Failure failure = fence_late_offsets(lock)) return failure;
   Subscription* const it = subscription_.get();
   if (it == nullptr && assignment_.is_empty())
@@ -256,7 +257,6 @@ Failure Receiver::poll(Lock& lock, BatchWriter& writer, Duration timeout) {
   while (!runtime_.monitor()->is_closed()) {
     polled_at_ = runtime_.now();
     commits_.serve(lock);
-    failed_batch_.rewind();
     assignment_.note_poll();
     if (it != nullptr) {
       it->membership.poll();
@@ -270,6 +270,7 @@ Failure Receiver::poll(Lock& lock, BatchWriter& writer, Duration timeout) {
       if (it->end) return end_of(*it);
       if (it->denial) return std::exchange(it->denial, std::nullopt);
     }
+    if (refused_seek_) return std::exchange(refused_seek_, std::nullopt);
     if (std::exchange(is_woken_, false)) return {};
     commit_if_due();
     if (Failure failure = may_deliver() ? assignment_.drain(writer) : Failure();
@@ -293,6 +294,14 @@ Failure Receiver::read_ahead(Lock& lock, BatchWriter& writer,
       return failure;
   }
   return {};
+}
+
+// A program that ignores the error, as in on_assigned, would take new records for the old ones.
+Failure Receiver::seek(Assignment::Partition& partition, Assignment::Start start,
+                       std::int64_t offset, bool is_replay) {
+  Failure failure = assignment_.seek(partition, start, offset, is_replay);
+  if (failure || is_replay) refused_seek_ = failure;
+  return failure;
 }
 
 void Receiver::wake() {

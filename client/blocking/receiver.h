@@ -10,7 +10,6 @@
 
 #include "client/blocking/assignment.h"
 #include "client/blocking/commit_queue.h"
-#include "client/blocking/failed_batch.h"
 #include "client/blocking/subscription.h"
 
 namespace fencepost::client {
@@ -30,6 +29,9 @@ class Receiver {
   // Takes records for the next poll() until `is_over`, and serves no rebalance.
   Failure read_ahead(Lock& lock, BatchWriter& writer, const std::function<bool()>& is_over);
   void wake();
+  // As Assignment::seek(). The next poll() repeats its error, unless a replay comes first.
+  Failure seek(Assignment::Partition& partition, Assignment::Start start, std::int64_t offset,
+               bool is_replay);
   // Whether poll() has something to do now.
   [[nodiscard]] bool needs_poll() const;
   // Makes the monitor look at needs_poll() when time alone changes it.
@@ -48,21 +50,15 @@ class Receiver {
   // without offsets fails too.
   void abandon_batch(bool has_thrown);
 
-  // Claims the positions for the transaction that began at this event. Fails if this consumer
-  // cannot be bound to one.
-  Failure join_transaction(std::uint64_t begin, std::uint64_t first_output = 0);
+  // Claims the positions for a transaction. Fails if this consumer cannot be bound to one.
+  Failure join_transaction();
   // Whether store() has ever succeeded.
   [[nodiscard]] bool has_stored() const { return has_stored_; }
   [[nodiscard]] ConsumerGroupMetadata group_metadata() const;
-  // As Assignment::positions(), but they do not pass a failed batch.
+  // As Assignment::positions(), but they do not pass records that a loop has left unfinished.
   [[nodiscard]] std::vector<CommittedOffset> positions();
-  // As Assignment::rewind(), which includes a failed batch.
-  void rewind(bool is_aborted) {
-    failed_batch_.clear();
-    assignment_.rewind(is_aborted);
-  }
+  Runtime& runtime() { return runtime_; }
   Assignment& assignment() { return assignment_; }
-  FailedBatch& failed_batch() { return failed_batch_; }
   // Fails if the client is closed, or inside a callback.
   [[nodiscard]] Failure may_rebalance() const;
 
@@ -79,6 +75,8 @@ class Receiver {
 
   // In receiver_commits.cc.
   static Problem lost_before_commit();
+  // The offsets of a commit() that names none.
+  [[nodiscard]] std::vector<CommittedOffset> reached_positions();
   void warn_of_auto_commit(const Problem& problem);
   void commit_if_due();
   void commit_before_unassign(Lock& lock, const std::set<TopicPartition>& partitions);
@@ -95,11 +93,11 @@ class Receiver {
   Runtime& runtime_;
   const ReceiverSettings& settings_;
   Assignment assignment_;
-  FailedBatch failed_batch_{runtime_, assignment_};
   Committer committer_;
   CommitQueue commits_{runtime_, committer_, assignment_};
   std::shared_ptr<Subscription> subscription_;
   std::optional<Instant> auto_commit_at_;
+  Failure refused_seek_;
   Instant polled_at_ = runtime_.now();
   std::shared_ptr<std::atomic<bool>> must_rejoin_ = std::make_shared<std::atomic<bool>>(false);
   bool has_thrown_ = false;

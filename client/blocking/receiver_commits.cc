@@ -69,15 +69,19 @@ Failure Receiver::adopt(std::span<CommittedOffset> offsets) const {
 }
 
 std::vector<CommittedOffset> Receiver::positions() {
+  if (settings_.commits_stored_offsets) return assignment_.positions(false);
+  assignment_.return_to_unfinished();
   std::vector<CommittedOffset> offsets = assignment_.positions(false);
-  if (settings_.commits_stored_offsets) return offsets;
-  for (CommittedOffset& it : offsets)
-    if (const auto resume = failed_batch_.resume_position(it.partition)) {
-      it.offset = resume->offset;
-      it.leader_epoch = resume->leader_epoch;
-    }
   if (subscription_ != nullptr && subscription_->in_callback)
     assignment_.exclude_open_batch(offsets);
+  return offsets;
+}
+
+std::vector<CommittedOffset> Receiver::reached_positions() {
+  std::vector<CommittedOffset> offsets = positions();
+  if (subscription_ == nullptr || !subscription_->in_callback)
+    assignment_.loops()->finish_record_in_hand();
+  assignment_.exclude_unfinished(offsets);
   return offsets;
 }
 
@@ -102,7 +106,8 @@ Failure Receiver::commit(Lock& lock, std::vector<CommittedOffset> offsets) {
 Failure Receiver::commit_async(std::optional<std::vector<CommittedOffset>> offsets,
                                CommitCallback callback) {
   if (Failure failure = offsets ? adopt(*offsets) : may_commit_positions()) return failure;
-  commits_.add_async(offsets ? std::move(*offsets) : positions(), member(), std::move(callback));
+  commits_.add_async(offsets ? std::move(*offsets) : reached_positions(), member(),
+                     std::move(callback));
   return {};
 }
 
@@ -150,8 +155,8 @@ Failure Receiver::may_commit_positions(bool is_automatic) const {
 Failure Receiver::commit_positions(Lock& lock, Instant deadline, bool is_automatic) {
   if (Failure failure = may_commit_positions(is_automatic)) return failure;
   const Failure sought = await_seeks(lock, deadline);
-  const Failure failure =
-      await_commit(lock, is_automatic ? assignment_.automatic_offsets() : positions(), deadline);
+  const Failure failure = await_commit(
+      lock, is_automatic ? assignment_.automatic_offsets() : reached_positions(), deadline);
   return failure ? failure : sought;
 }
 
@@ -169,10 +174,10 @@ Failure Receiver::committed(Lock& lock, const TopicPartition& partition, std::in
   return result ? *result : runtime_.timed_out("OffsetFetch got no response in time", begin);
 }
 
-Failure Receiver::join_transaction(std::uint64_t begin, std::uint64_t first_output) {
+Failure Receiver::join_transaction() {
   if (const Failure failure = runtime_.failure())
     return wrong_call("the transaction's consumer cannot be used: " + failure->detail);
-  assignment_.claim(begin, first_output);
+  assignment_.claim();
   if (settings_.membership.member.group_id.empty() || settings_.auto_commit_interval)
     return wrong_call(
         "a transaction needs a consumer with a group.id and enable.auto.commit=false");
@@ -192,7 +197,7 @@ ConsumerGroupMetadata Receiver::group_metadata() const {
                                  : unknown_generation,
                              partition.delivered_topic_id, partition.checkpoint};
   }
-  group.last_poll_ = assignment_.last_poll();
+  group.loops_ = assignment_.loops();
   group.commits_automatically_ = settings_.auto_commit_interval.has_value();
   group.commits_stored_offsets_ = settings_.commits_stored_offsets;
   group.is_amid_batch_ = is_amid_batch();

@@ -169,7 +169,7 @@ Failure Sender::begin(Lock& lock) {
   if (*failure_) return *std::exchange(failure_, std::make_shared<Failure>());
   Failure failure = prepare(lock, begin);
   is_open_ = !failure;
-  transaction_ = {runtime_.host().event_number()};
+  transaction_ = {};
   if (is_open_ && *failure_) (*failure_)->scope = Scope::transaction;
   return failure;
 }
@@ -226,6 +226,7 @@ Failure Sender::commit(Lock& lock, const Meanwhile& meanwhile) {
   if (is_open_ && runtime_.monitor()->current_thread()->has_unfinished_batch)
     note_failure(unfinished_batch());
   Failure failure = need_transaction("commit()");
+  if (!failure && (failure = check_loops())) note_failure(*failure);
   if (!failure) failure = run_in_transaction(lock, flush_and_commit(), true, meanwhile);
   report_commit(failure);
   return failure ? check_epoch(lock, *failure) : failure;

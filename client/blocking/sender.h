@@ -3,10 +3,11 @@
 #pragma once
 
 #include <functional>
+#include <set>
 #include <vector>
 
-#include "client/blocking/checkpoint.h"
 #include "client/blocking/delivery_reports.h"
+#include "client/blocking/loop_log.h"
 #include "client/blocking/topic_router.h"
 #include "client/blocking/unrouted_records.h"
 #include "client/producer.h"
@@ -44,9 +45,6 @@ class Sender {
   [[nodiscard]] bool is_step_running() const { return is_step_running_; }
   // The event of the open transaction's first record, or 0.
   [[nodiscard]] std::uint64_t first_output() const { return transaction_.first_output; }
-  [[nodiscard]] std::uint64_t output_count() const { return transaction_.output_count; }
-  // The event at which the last transaction began, or 0.
-  [[nodiscard]] std::uint64_t last_begin() const { return transaction_.begin_event; }
   Runtime& runtime() { return runtime_; }
   DeliveryReports& reports() { return reports_; }
   void add_to(Statistics& statistics) const;
@@ -59,10 +57,9 @@ class Sender {
     std::shared_ptr<Checkpoint> checkpoint;
   };
   struct Contents {
-    std::uint64_t begin_event = 0;
     std::uint64_t first_output = 0;
-    std::uint64_t output_count = 0;
     std::vector<PartitionOffset> offsets = {};
+    std::set<std::shared_ptr<LoopLog>> loops = {};  // of their consumers
     bool has_unstored_input = false;  // send_offsets() got nothing, for lack of store_offset()
   };
 
@@ -108,6 +105,8 @@ class Sender {
   // Replaces each position with the group's offset.
   asio::awaitable<ProducerOutcome> read_group(std::string group_id,
                                               std::vector<PartitionOffset>& offsets);
+  // Fails if the offsets include a record that a loop has not finished.
+  [[nodiscard]] Failure check_loops() const;
   void report_commit(const Failure& failure);
   void report_abort();
 

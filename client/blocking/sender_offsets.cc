@@ -48,10 +48,8 @@ Failure Sender::adopt(std::vector<CommittedOffset>& offsets, const ConsumerGroup
 
 Failure Sender::send_offsets(Lock& lock, std::vector<CommittedOffset> offsets,
                              const ConsumerGroupMetadata& group, const Meanwhile& meanwhile) {
-  const std::uint64_t begin = is_open_ ? transaction_.begin_event : runtime_.host().event_number();
   inputs_.clear();
-  for (const auto& [id, it] : group.partitions_)
-    inputs_.emplace_back(it.checkpoint)->claim(begin, first_output(), group.last_poll_);
+  for (const auto& [id, it] : group.partitions_) inputs_.emplace_back(it.checkpoint)->claim();
   if (Failure failure = take_turn(lock, runtime_.now() + step_time_max_)) return failure;
   Failure failure = need_transaction("send_offsets()");
   if (!is_open_) return failure;
@@ -64,10 +62,12 @@ Failure Sender::send_offsets(Lock& lock, std::vector<CommittedOffset> offsets,
         "an earlier TxnOffsetCommit got no response, and could still replace these offsets"};
   if (!failure) {
     std::vector<PartitionOffset> unfenced;
+    transaction_.loops.insert(group.loops_);
     for (const CommittedOffset& it : offsets) {
       const std::shared_ptr<Checkpoint>& checkpoint = group.partitions_.at(it.partition).checkpoint;
       transaction_.offsets.push_back({it.partition, {it.offset, it.leader_epoch}, checkpoint});
       checkpoint->stage(it.offset);
+      group.loops_->note_offset(*checkpoint, it.offset);
       if (checkpoint->needs_check(fence_event_)) unfenced.push_back(transaction_.offsets.back());
     }
     for (const auto& [id, it] : group.partitions_)
@@ -80,6 +80,10 @@ Failure Sender::send_offsets(Lock& lock, std::vector<CommittedOffset> offsets,
         lock, stage(std::move(member), std::move(offsets), std::move(unfenced)), false, meanwhile);
     if (producer_.late_offset_commits() != late || is_step_running_) *group.must_rejoin_ = true;
   }
+  // Only now is the group's offset known for a seek that came before its lookup.
+  for (const PartitionOffset& it : transaction_.offsets)
+    if (const auto committed = it.checkpoint->passed_commit(); committed && !failure)
+      failure = seek_behind_commit(it.partition, *committed);
   if (!failure) return {};
   // The rewind then looks up the offsets, and with them the topic that may have been recreated.
   if (failure->cause == Cause::missing) transaction_.offsets.clear();
@@ -139,6 +143,26 @@ asio::awaitable<ProducerOutcome> Sender::read_group(std::string group_id,
   for (std::size_t i = 0; i < offsets.size(); ++i)
     offsets[i].position = {(*fetched)[i].offset, (*fetched)[i].leader_epoch};
   co_return outcome_of(step, first_offset_error(*fetched));
+}
+
+// The record in hand may have none, some or all of its output in the transaction.
+Failure Sender::check_loops() const {
+  LoopLog::Partitions unfinished;
+  for (const std::shared_ptr<LoopLog>& it : transaction_.loops) {
+    it->finish_record_in_hand();
+    unfinished.merge(it->unfinished());
+  }
+  for (const PartitionOffset& it : transaction_.offsets) {
+    const auto found = unfinished.find(it.checkpoint.get());
+    if (it.checkpoint->state().work.is_in_doubt ||
+        (found != unfinished.end() && found->second.offset < it.position.offset))
+      return wrong_call(
+          "a loop has not finished its records of " + to_string(it.partition) +
+              ", so the transaction cannot commit",
+          "abort it; let the loop reach the end before the commit, or call Batch::skip_rest() to "
+          "drop the rest");
+  }
+  return {};
 }
 
 // After an unknown outcome, the offsets stay staged.

@@ -141,7 +141,7 @@ void Sender::enqueue(const TopicPartition& partition, protocol::NewRecord& recor
 }
 
 void Sender::note_output() {
-  if (transaction_.output_count++ == 0) transaction_.first_output = runtime_.host().event_number();
+  if (transaction_.first_output == 0) transaction_.first_output = runtime_.host().event_number();
 }
 
 Problem Sender::note_refusal(Problem problem) {

@@ -44,6 +44,14 @@ Status status_of(const Failure& failure) {
               (failure->remedy ? failure->remedy : usual_advice(next))};
 }
 
+Problem seek_behind_commit(const TopicPartition& partition, std::int64_t committed) {
+  return wrong_call("a consumer in transactions cannot seek behind offset " +
+                        std::to_string(committed) + " of " + to_string(partition) +
+                        ", which its group has reached",
+                    "to process old records again, call replay(); to look at them, as for a cache, "
+                    "use a second consumer");
+}
+
 Failure after_closing(Failure failure, const char* remedy) {
   if (!failure || failure->may_have_happened || needs_repair(failure->cause)) return failure;
   failure->scope = Scope::client;

@@ -3,11 +3,13 @@
 
 #include "client/routing/problem.h"
 #include "client/status.h"
+#include "protocol/topic_partition.h"
 
 namespace fencepost::client {
 
 NextStep next_step_of(const Problem& problem);
 Status status_of(const Failure& failure);
+Problem seek_behind_commit(const TopicPartition& partition, std::int64_t committed);
 // For the result of close(): a problem that only an open client could overcome gets this remedy.
 Failure after_closing(Failure failure, const char* remedy);
 

@@ -16,10 +16,8 @@ void bill(client::ClientOptions options, const std::function<void(std::string)>&
   client::Status status = consumer.subscribe({"orders"});
   for (client::Batch batch; status.next != client::NextStep::close;) {
     status = consumer.poll(batch, std::chrono::seconds(1));
-    for (const client::ConsumedRecord& order : batch) {
-      charge(std::string(*order.value));
-      if (commits_early) status = consumer.commit();
-    }
+    if (!batch.empty() && commits_early) status = consumer.commit();
+    for (const client::ConsumedRecord& order : batch) charge(std::string(*order.value));
     if (!batch.empty() && !commits_early) status = consumer.commit();
   }
 }
@@ -36,7 +34,7 @@ simulation::ServiceTest billing(bool commits_early) {
 
 }  // namespace
 
-TEST_CASE("A commit after each record of a batch is found, shrunk and replayed", "[service]") {
+TEST_CASE("A commit before the work is found, shrunk and replayed", "[service]") {
   simulation::ServiceTest test = billing(true);
   const simulation::SimulationReport report = simulate_service(test);
   INFO(to_string(report));

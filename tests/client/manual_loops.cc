@@ -34,10 +34,13 @@ void own_transactions(const ClientOptions& options) {
 #include "tests/client/own_transactions_loop.inc"
 }
 
-void transactions(const ClientOptions& options) {
+void warm_up(const ClientOptions& options) {
+  ClientOptions without_group = options;
+  without_group.settings.emplace_back("group.id=");
+  Consumer reader(without_group);
   Consumer consumer(options);
   Producer producer(options);
-#include "tests/client/transactions_loop.inc"
+#include "tests/client/warm_up_loop.inc"
 }
 
 std::string convert(NullableBytes value) {
@@ -93,7 +96,7 @@ int main(int argc, char** argv) {
   const std::map<std::string, void (*)(const ClientOptions&)> loops{
       {"consuming", consuming},
       {"own_transactions", own_transactions},
-      {"transactions", transactions},
+      {"warm_up", warm_up},
       {"bad_records", bad_records},
       {"events", events},
       {"producing", producing},

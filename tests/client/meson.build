@@ -89,7 +89,6 @@ foreach name, run : {
   'a loop with small batches and a short delivery timeout': ['seed=596820807'],
   'a loop with small batches and a short transaction timeout': ['seed=44019143'],
   'an old record whose callback another thread runs': ['seed=786215810', 'faults=0,2,14'],
-  'a rewind that finds a newer offset after a warm-up': ['seed=786236916', 'faults=0,5,7,9,11'],
 }
   test('client simulation of ' + name, client_simulation, args: run + ['runs=1'], timeout: 120,
     suite: 'libraries')
@@ -119,7 +118,7 @@ test('client in virtual time', executable('virtual_time_test', files(
   'defaults_test.cc',
   'error_reactions_test.cc',
   'deposed_coordinator_test.cc',
-  'failed_batch_test.cc',
+  'abort_test.cc',
   'operations_test.cc',
   'porting_test.cc',
   'resume_test.cc',
@@ -127,6 +126,8 @@ test('client in virtual time', executable('virtual_time_test', files(
   'service_test.cc',
   'simulation/tokens.cc',
   'transaction_loop_test.cc',
+  'seek_test.cc',
+  'unfinished_batch_test.cc',
 ), objects: optimized_objects, override_options: unoptimised, link_with: [test_main, client_world],
   dependencies: [simulated_clients, golden, catch2]), suite: 'quick', timeout: 600)
 
@@ -141,7 +142,7 @@ test('manual examples', executable('manual_examples_test', 'manual_examples_test
 foreach loop, place : {
   'consuming': ['README', 'Consuming'],
   'own_transactions': ['README', 'Your own transaction loop'],
-  'transactions': ['TRANSACTIONS', 'Transactions with a consumer'],
+  'warm_up': ['TRANSACTIONS', 'Warm a cache'],
   'bad_records': ['TRANSACTIONS', 'Skipping a bad record'],
   'events': ['OPERATIONS', 'Event loops'],
   'producing': ['LIBRDKAFKA', 'From librdkafka'],

@@ -1,6 +1,6 @@
 // Where a consumer resumes after an abort or a rebalance, and what its health counts as progress.
+#include "client/exactly_once_session.h"
 #include "tests/client/loop_scene.h"
-#include "tools/simulation/search/dice.h"
 
 namespace fencepost::client {
 
@@ -11,13 +11,6 @@ class ResumeScene : public LoopScene {
   static void copy_batch(LoopInstance& it) {
     it.open();
     must(it.producer.commit());
-  }
-  // Commits offset 2, and polls again from offset 1.
-  static void copy_batch_and_reread(LoopInstance& it) {
-    must(it.consumer.assign({one_0}));
-    copy_batch(it);
-    must(it.consumer.seek(one_0, 1));
-    it.poll();
   }
   static void copy_rest(LoopInstance& it) {
     it.line = 0;
@@ -51,88 +44,6 @@ class ResumeScene : public LoopScene {
 };
 
 }  // namespace
-
-TEST_CASE_METHOD(ResumeScene, "Old input that was only reread is not committed again", "[resume]") {
-  const std::uint64_t seed = GENERATE(range<std::uint64_t>(0, 2 * loop_seeds()));
-  CAPTURE(seed);
-  simulation::Dice dice(seed, "rereading");
-  play([&] {
-    write(numbers_below(40));
-    LoopInstance it(loop_options(), seed % 2 == 0);
-    must(it.consumer.commit({{one_0, 4}}));
-    must(it.consumer.assign({one_0}));
-    const auto reread = [&](std::int64_t position) {
-      must(dice.one_in(2) ? it.consumer.seek_to_beginning(one_0) : it.consumer.seek(one_0, 1));
-      Batch old;
-      for (int polls = dice.between(1, 3); polls > 0; --polls) must(it.consumer.poll(old, 5s));
-      must(it.consumer.seek(one_0, position));
-    };
-    std::int64_t committed = 4;
-    if (dice.one_in(2)) must(it.consumer.committed(one_0, committed));
-    for (int round = 0; round < 6; ++round) {
-      if (dice.one_in(3)) must(it.consumer.seek(one_0, committed += 3));
-      if (round == 0 || dice.one_in(2)) reread(committed);
-      it.poll();
-      REQUIRE(it.batch[0].offset == committed);
-      if (round > 0 && dice.one_in(4)) reread(committed + 2);
-      must(it.begin());
-      if (round > 0 && dice.one_in(4)) reread(committed + 2);
-      must(it.send());
-      const bool commits = round > 0 && dice.one_in(2);
-      must(commits ? it.producer.commit() : it.abort());
-      if (commits) committed += 2;
-    }
-  });
-}
-
-TEST_CASE_METHOD(ResumeScene, "A transaction does not revive a rewound seek", "[resume]") {
-  const bool aborts = GENERATE(false, true);
-  play([&] {
-    write(numbers_below(6));
-    LoopInstance it(loop_options());
-    must(it.consumer.assign({one_0}));
-    copy_batch(it);
-    must(it.consumer.seek(one_0, 0));
-    it.poll();
-    must(it.consumer.rewind());
-    must(aborts ? it.abort() : it.begin());
-    it.poll();
-    CHECK(it.batch[0].offset == 2);
-  });
-}
-
-TEST_CASE_METHOD(ResumeScene, "A replay that stops at the group's offset is repeated", "[resume]") {
-  const bool is_bound = GENERATE(true, false);
-  const bool is_open = GENERATE(true, false);
-  play([&] {
-    write(numbers_below(6));
-    LoopInstance it(loop_options(), is_bound);
-    copy_batch_and_reread(it);
-    if (is_open) must(it.begin());
-    must(it.consumer.seek(one_0, 2));
-    is_open ? it.poll() : must(it.begin());
-    must(it.send());
-    must(it.abort());
-    CHECK(it.consumer.position(one_0) == 1);
-  });
-}
-
-TEST_CASE_METHOD(ResumeScene, "Output before the poll tells a replay from a warm-up", "[resume]") {
-  const bool is_bound = GENERATE(true, false);
-  const bool is_replay = GENERATE(true, false);
-  play([&] {
-    write(numbers_below(6));
-    LoopInstance it(loop_options(), is_bound);
-    copy_batch_and_reread(it);
-    must(it.consumer.seek(one_0, 2));
-    must(it.begin());
-    if (is_replay) it.producer.send({"two", "1", "1", {}, 0});
-    it.poll();
-    must(it.send());
-    must(it.abort());
-    CHECK(it.consumer.position(one_0) == (is_replay ? 1 : 2));
-  });
-}
 
 TEST_CASE_METHOD(ResumeScene, "An abort at any point of the loop asks nobody", "[resume]") {
   const bool is_bound = GENERATE(true, false);
@@ -179,39 +90,6 @@ TEST_CASE_METHOD(ResumeScene, "Instances that take turns with assign() repeat no
   });
 }
 
-TEST_CASE_METHOD(ResumeScene, "A rewind after a warm-up follows another instance's commit",
-                 "[resume]") {
-  const bool is_bound = GENERATE(true, false);
-  const bool polls_again = GENERATE(true, false);
-  const bool has_only_asked = GENERATE(true, false);
-  play([&] {
-    write(numbers_below(10));
-    LoopInstance first(loop_options(), is_bound);
-    must(first.consumer.assign({one_0}));
-    copy_batch(first);
-    if (has_only_asked) {
-      std::int64_t committed = 0;
-      must(first.consumer.assign({}));
-      must(first.consumer.assign({one_0}));
-      must(first.consumer.seek(one_0, 0));
-      must(first.consumer.committed(one_0, committed));
-    }
-    must(first.consumer.seek(one_0, 0));
-    first.poll();
-    must(first.consumer.seek(one_0, 2));
-    if (polls_again && has_only_asked) must(first.begin());
-    if (polls_again) first.poll();
-    LoopInstance second(loop_options({"transactional.id=second"}));
-    must(second.consumer.assign({one_0}));
-    copy_batch(second);
-    must(first.consumer.rewind());
-    self->sleep(1s);
-    must(first.abort());
-    copy_rest(first);
-    CHECK(copies() == numbers_below(10));
-  });
-}
-
 TEST_CASE_METHOD(ResumeScene,
                  "A partition that only repeats itself is stuck, while another advances",
                  "[resume]") {
@@ -227,26 +105,6 @@ TEST_CASE_METHOD(ResumeScene,
     }
     const Duration stall = it.consumer.health().since_progress;
     CHECK((repeats ? stall > 15s : stall < 1500ms));
-  });
-}
-
-TEST_CASE_METHOD(ResumeScene, "An abort before the first begin loses nothing", "[resume]") {
-  const std::string way = GENERATE("bound by init", "polls next", "commits next");
-  play([&] {
-    write(numbers_below(6));
-    LoopInstance it(loop_options());
-    if (way == "bound by init") must(it.producer.init(it.consumer));
-    must(it.consumer.assign({one_0}));
-    it.poll();
-    must(it.abort());
-    if (way == "bound by init") CHECK(it.consumer.position(one_0) == 0);
-    if (way == "commits next") {
-      must(it.begin());
-      CHECK(it.producer.commit().next == NextStep::abort);
-      must(it.abort());
-    }
-    copy_rest(it);
-    CHECK(copies() == numbers_below(6));
   });
 }
 
@@ -401,6 +259,34 @@ TEST_CASE_METHOD(ResumeScene, "Retention costs an abort only the deleted records
   });
 }
 
+TEST_CASE_METHOD(ResumeScene, "A session skips deleted input only if it is told to", "[resume]") {
+  const std::string way = GENERATE("default", "reset is set", "new group");
+  CAPTURE(way);
+  script.faults.push_back(
+      {.kind = simulation::FaultKind::delete_records, .start = 10s, .topic = "one"});
+  play([&] {
+    write(numbers_below(8));
+    if (way != "new group") must(Consumer(loop_options()).commit({{one_0, 0}}));
+    self->sleep(12s);
+    write({"8"});
+    const std::int64_t start = cluster().partition("one", 0, 0)->log_start_offset;
+    REQUIRE(start > 0);
+    ExactlyOnceSession session(
+        {"one"},
+        loop_options(way == "reset is set" ? Strings{"auto.offset.reset=earliest"} : Strings{}));
+    std::int64_t first = -1;
+    const Status status = session.run([&](const Batch& batch, Transaction&) {
+      first = batch[0].offset;
+      session.stop();
+    });
+    CHECK(first == (way == "default" ? -1 : start));
+    if (way != "default") return must(status);
+    CHECK(status.next == NextStep::fix);
+    CHECK_THAT(status.text, Catch::Contains("set auto.offset.reset"));
+    CHECK(group_offset() == 0);
+  });
+}
+
 TEST_CASE_METHOD(ResumeScene, "With latest, a rebalance before the first commit skips nothing",
                  "[resume]") {
   const std::string way = GENERATE("revoked", "revoked before begin", "lost", "moved");
@@ -457,17 +343,15 @@ TEST_CASE_METHOD(ResumeScene, "A bound commit needs every record stored or hande
   });
 }
 
-TEST_CASE_METHOD(ResumeScene, "Polled records are a backlog, unless they were only reread",
-                 "[resume]") {
+TEST_CASE_METHOD(ResumeScene, "Polled records are a backlog until they are committed", "[resume]") {
   play([&] {
     write({"a"});
     LoopInstance it(loop_options());
     must(it.consumer.assign({one_0}));
-    copy_batch(it);
-    must(it.consumer.seek(one_0, 0));
+    it.open();
     poll_for(2s, {&it.consumer});
     CHECK(it.consumer.health().has_backlog);
-    must(it.consumer.seek(one_0, 1));
+    must(it.producer.commit());
     poll_for(3s, {&it.consumer});
     CHECK_FALSE(it.consumer.health().has_backlog);
   });

@@ -1,8 +1,7 @@
 """Runs generated transaction loops with today's library and with the last release.
 
-Wherever the release commits every record once, today's library must. The exception is a loop that calls abort() after a
-batch that it has filtered out or is still collecting. A loop whose batch has failed makes the same calls, and a release that
-lets the first go on loses the records of the second. So it may stand still, if it loses nothing, duplicates nothing and gets a warning.
+Today's library must commit every record once, or refuse a call before any record is lost or repeated, or give the release's result.
+It may refuse only a loop that breaks a rule of client/TRANSACTIONS.md.
 
 usage: compare.py BOOTSTRAP FIRST_SEED PROGRAMS DRIVER RELEASED_DRIVER
 """
@@ -14,7 +13,7 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
 
-from driver import Driver, MustExit
+from driver import Driver, MustExit, Refused
 from loops import Design, Loop
 
 SETTINGS = ["enable.auto.commit=false", "auto.offset.reset=earliest", "linger.ms=0", "fetch.max.wait.ms=20"]
@@ -26,6 +25,7 @@ class Outcome(NamedTuple):
     lost: list[str]  # missing, and behind the group's offset
     repeated: list[str]
     has_warned: bool
+    is_refused: bool
     calls: list[str]
 
     def is_exact(self) -> bool:
@@ -43,8 +43,11 @@ def run(program: str, seed: int) -> Outcome:
         for source, index in partitions:
             call("writer", "send", prefix + source, index, *(it for it in loop.input if it[:2] == (source, index)))
         call("writer", "flush")
-        with contextlib.suppress(MustExit):
+        is_refused = False
+        try:
             loop.run()
+        except MustExit as error:
+            is_refused = isinstance(error, Refused)
         calls = call.calls.copy()
         loop.producer("abort")
         call("writer", "send", prefix + "out", 0, "end")
@@ -53,19 +56,22 @@ def run(program: str, seed: int) -> Outcome:
         output: Counter[str] = Counter()
         while "end" not in output:
             output.update(call("reader", "poll", sys.maxsize))
-        committed = {(source, index): int(loop.consumer(source, "committed", prefix + source, index)[0]) for source, index in partitions}
+        committed = {}
+        for source in loop.design.sources:
+            call(source, "consumer", f"group.id={prefix}{source}")
+            committed |= {it: int(call(source, "committed", prefix + source, it[1])[0]) for it in partitions if it[0] == source}
     missing = [it for it in loop.wanted if str(it) not in output]
     lost = [str(it) for it in missing if it.offset < committed[it[:2]]]
-    return Outcome(loop.design, list(map(str, missing)), lost, [it for it in output if output[it] > 1], call.has_warned, calls)
+    return Outcome(loop.design, list(map(str, missing)), lost, [it for it in output if output[it] > 1], call.has_warned, is_refused, calls)
 
 
 def verdict_of(today: Outcome, released: Outcome) -> str:
     if today.is_exact():
         return "exact, as in the release" if released.is_exact() else "exact only today"
-    if not released.is_exact():
-        return "never exact"
-    is_safe = today.has_warned and not today.lost and not today.repeated
-    return "stopped with a warning" if today.design.is_ambiguous() and is_safe else "BROKEN"
+    if today.is_refused and today.design.breaks_a_rule() and not today.lost and not today.repeated:
+        return "refused"
+    is_same = (today.missing, today.lost, today.repeated) == (released.missing, released.lost, released.repeated)
+    return "not exact, as in the release" if is_same and today.has_warned >= released.has_warned else "BROKEN"
 
 
 def compare(seed: int) -> str:

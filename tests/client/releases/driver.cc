@@ -18,14 +18,6 @@ namespace {
 
 using Words = std::vector<std::string>;
 
-template <class AnyProducer>
-Status init_with(AnyProducer& producer, Consumer& consumer) {
-  if constexpr (requires { producer.init(consumer); })
-    return producer.init(consumer);
-  else
-    return producer.init();
-}
-
 class Driver {
  public:
   explicit Driver(Words settings) : settings_(std::move(settings)) {}
@@ -33,6 +25,7 @@ class Driver {
   std::string answer(const Words& words) {
     results_.clear();
     const Status status = call(words.at(0), words.at(1), {words.begin() + 2, words.end()});
+    if (status.next == NextStep::fix) return "fix 0 " + status.text;
     if (!status && status.next != NextStep::abort) return "error 0 " + status.text;
     return (status ? "ok " : "abort ") + std::to_string(warnings_) + results_;
   }
@@ -108,7 +101,7 @@ class Driver {
     }
     if (words.empty()) return verb == "init" ? producer.init() : producer.begin();
     Consumer& consumer = consumers_.at(words[0]);
-    if (verb == "init") return init_with(producer, consumer);
+    if (verb == "init") return producer.init(consumer);
     if (verb == "begin") return producer.begin(consumer);
     if (verb != "send_offsets") std::abort();
     return producer.send_offsets(consumer.positions(), consumer.group_metadata());

@@ -11,6 +11,10 @@ class MustExit(Exception):
     """A call has returned an error at which the loop ends."""
 
 
+class Refused(MustExit):
+    """That error is NextStep::fix."""
+
+
 class Driver:
     def __init__(self, *command: str) -> None:
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
@@ -23,7 +27,7 @@ class Driver:
         self.calls.append(" ".join(map(str, [*words, "->", step, *results])))
         self.has_warned |= warnings != "0"
         if step != "ok":
-            raise MustAbort if step == "abort" else MustExit(self.calls[-1])
+            raise {"abort": MustAbort, "fix": Refused}.get(step, MustExit)(self.calls[-1])
         return results
 
     def close(self) -> None:

@@ -32,30 +32,32 @@ class Design(NamedTuple):
     has_guard: bool  # it calls abort() at the end of every turn
     filters: bool  # it opens no transaction for a batch without output
     collector: str = ""  # this consumer's records are collected over several polls
+    warm_up: str = ""  # it rereads a partition for a cache, and then "seeks back" or "reads on"
 
-    def is_ambiguous(self) -> bool:
-        """Whether it polls on after an abort() just as a loop does that wants the records again."""
-        return self.has_guard and (self.filters or bool(self.collector))
+    def breaks_a_rule(self) -> bool:
+        commits_void_records = "commit" in self.on_bad_record and "abort" in self.on_bad_record
+        return bool(self.warm_up) or (self.binds and (len(self.sources) > 1 or commits_void_records))
 
 
 def draw_design(dice: random.Random) -> Design:
     reactions = [("abort",), ("abort", "rewind"), ("rewind",), ("abort", "commit"), ("abort", "seek", "commit"), ("seek", "commit")]
+    binds = dice.random() < 0.65
     design = Design(
-        sources=dice.choice(["a", "ab"]),
+        sources="ab" if dice.random() < (0.1 if binds else 0.5) else "a",
         partitions=dice.choice([1, 1, 2]),
         ownership=dice.choice(["subscribe", "assign", "lease"]),
-        binds=dice.random() < 0.75,
+        binds=binds,
         binds_at_init=dice.random() < 0.5,
         order=dice.choice(["poll first", "poll first", "poll all first", "begin first"]),
         on_bad_record=dice.choice(reactions),
         keeps_others=dice.random() < 0.5,
         has_guard=dice.random() < 0.3,
         filters=dice.random() < 0.3,
+        warm_up=dice.choice(["seeks back", "reads on"]) if dice.random() < 0.15 else "",
     )
     if design.order == "begin first" or dice.random() >= 0.1:
         return design
-    # The client notices collected copies only by their number, and only with several bound consumers.
-    return design._replace(collector=dice.choice("ab"), sources="ab", binds=True, binds_at_init=True, has_guard=True, filters=False)
+    return design._replace(collector=dice.choice(design.sources), has_guard=design.has_guard and binds, filters=False)
 
 
 class Loop:
@@ -71,8 +73,11 @@ class Loop:
         self.doomed = set(self.dice.sample(self.wanted, self.dice.randint(0, 3)))  # their first transaction aborts
         self.collected: list[Record] = []
         self.collected_max = BATCH * self.dice.randint(2, 3)
+        self.warm_up_turn = self.dice.randint(1, 4)
 
     def producer(self, *words: object) -> None:
+        if self.design.binds and words == ("abort",):
+            self.collected = []
         self.call(f"p{self.instance}", *words)
 
     def consumer(self, source: str, *words: object) -> list[str]:
@@ -94,6 +99,20 @@ class Loop:
     def poll(self, source: str) -> list[Record]:
         fields = [it.split(":") for it in self.consumer(source, "poll", RECORDS)]
         return [Record(source, int(partition), int(offset)) for _, partition, offset in fields]
+
+    def warm_up(self) -> None:
+        """Reads partition 0 up to the group's offset, and leaves the records of other partitions for the next poll."""
+        topic = self.prefix + "a"
+        end = int(self.consumer("a", "committed", topic, 0)[0])
+        if end <= 0 or self.collected:
+            return
+        self.consumer("a", "seek", topic, 0, 0)
+        while (batch := self.poll("a")) and batch[0].partition == 0 and batch[-1].offset + 1 < end:
+            pass
+        if batch and batch[0].partition != 0:
+            self.consumer("a", "seek", topic, batch[0].partition, batch[0].offset)
+        if self.design.warm_up == "seeks back" or not batch or batch[-1][1:] != (0, end - 1):
+            self.consumer("a", "seek", topic, 0, end)
 
     def begin(self, source: str) -> None:
         self.producer("begin", f"{source}{self.instance}" if self.design.binds else "")
@@ -179,7 +198,9 @@ class Loop:
         for instance in range(2 if self.design.ownership == "lease" else 1):
             self.instance = instance
             self.start()
-        for _ in range(TURNS_MAX):
+        for turn in range(TURNS_MAX):
+            if self.design.warm_up and turn == self.warm_up_turn:
+                self.warm_up()
             if not self.turn():
                 return
             if self.design.has_guard:

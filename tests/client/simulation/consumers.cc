@@ -127,7 +127,7 @@ class Reader {
     ++me_.rewinds_allowed;
   }
 
-  // Returns false if the consumer is finished.
+  // Returns false if the consumer is to be closed.
   bool poll() {
     if (program_.is_operated) await_descriptor();
     const Duration slack = actor_.history.slack;
@@ -169,6 +169,7 @@ class Reader {
     polled_at_ = actor_.instance.now();
     actor_.require(batch_.size() <= program_.number("max.poll.records"), "max.poll.records",
                    "exceeded");
+    bool is_left = false;
     for (const client::ConsumedRecord& record : batch_) {
       worked_at_ = std::min(worked_at_, polled_at_);
       const TopicPartition id{std::string(record.topic), record.partition};
@@ -180,8 +181,15 @@ class Reader {
                      "ownership after the session timeout", "it reads on");
       if (may_throw && !actor_.is_calm() && dice_.one_in(100))
         throw WorkFailure{record.offset % 2 == 0};
+      is_left = may_throw && !actor_.is_calm() && dice_.one_in(60);
+      if (is_left) break;
       actor_.note_read(record, me_.owned[id]);
       if (program_.has("enable.auto.offset.store", "false") && !dice_.one_in(4)) store(record);
+    }
+    if (is_left) {
+      actor_.history.paths.insert(left_batch_path);
+      me_.rewinds_allowed += static_cast<int>(me_.owned.size());
+      return !dice_.one_in(3);
     }
     for (const client::PartitionEnd& it : batch_.ends()) take_end(it);
     if (status) return true;

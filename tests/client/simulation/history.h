@@ -68,6 +68,16 @@ enum class Phase { random_calls, calm, closing };
 // The property that an offset of a deleted topic is not used for its successor.
 inline constexpr const char* recreated = "offset in a recreated topic";
 
+// The loops whose result must be exact, or refused.
+inline constexpr const char* left_batch_path = "a consumer leaves its loop, and goes on";
+inline constexpr const char* left_transaction_path = "a relay leaves its loop, and commits";
+inline constexpr const char* left_handler_path = "a session's handler leaves its loop";
+inline constexpr const char* refused_seek_path = "a relay's warm-up is refused at its seek";
+inline constexpr const char* warm_commit_path = "a relay commits while it warms a cache";
+inline constexpr const char* warm_abort_path = "a relay aborts after it has sought back";
+inline constexpr const char* read_past_path = "a relay reads from the start past its offset";
+inline constexpr const char* dead_letter_path = "a relay sends a dead letter after its abort";
+
 inline constexpr const char* refused_commit_path = "a rebalance refuses a cooperative commit";
 
 struct History {

@@ -175,6 +175,9 @@ void vary_transaction_loops(Plan& plan) {
                           !script.has(FaultKind::grow_topic) &&
                           !script.has(FaultKind::delete_topic);
   for (Program& it : plan.programs) {
+    // Otherwise a session stops at deleted input.
+    if (it.role == Role::relay && script.has(FaultKind::delete_records))
+      it.settings["auto.offset.reset"] = "earliest";
     if (!it.uses_send_offsets) continue;
     if (dice.one_in(3)) it.settings["enable.auto.offset.store"] = "false";
     it.assigns = may_assign && !dice.one_in(3);

@@ -1,5 +1,5 @@
-// An ExactlyOnceSession whose handler is slow, aborts or throws at random, and which another thread
-// stops.
+// An ExactlyOnceSession whose handler is slow, aborts, throws or returns early at random, and which
+// another thread stops.
 #include "client/exactly_once_session.h"
 #include "tests/client/simulation/actor.h"
 
@@ -9,16 +9,22 @@ namespace {
 
 struct HandlerFailure {};
 
-void copy_batch(Actor& actor, const client::Batch& batch, client::Transaction& transaction) {
+// Returns false if it has left its loop early.
+bool copy_batch(Actor& actor, const client::Batch& batch, client::Transaction& transaction) {
   for (const client::ConsumedRecord& it : batch) {
+    if (!actor.is_calm() && actor.dice.one_in(30 * static_cast<int>(batch.size()))) {
+      actor.history.paths.insert(left_handler_path);
+      return false;
+    }
     Position unknown;
     actor.note_read(it, unknown);
     actor.unlocked([&] { transaction.send(actor.plan.output, it.key, it.value, it.headers); });
   }
-  if (actor.is_calm()) return;
+  if (actor.is_calm()) return true;
   if (actor.dice.one_in(4)) actor.sleep(0, actor.dice.one_in(10) ? 6'000 : 500);
   if (actor.dice.one_in(10)) transaction.abort();
   if (actor.dice.one_in(60)) throw HandlerFailure();
+  return true;
 }
 
 bool may_end_with(const Actor& actor, const Status& status, bool has_worked) {
@@ -42,12 +48,13 @@ void relay(Actor& actor) {
   std::optional<Instant> stopped_at;
   bool has_worked = false;
   bool has_ended = false;
+  bool is_whole = true;
   const auto run = [&]() -> Status {
     try {
       return session.run([&](const client::Batch& batch, client::Transaction& transaction) {
         const auto lock = actor.lock();
         has_worked = true;
-        copy_batch(actor, batch, transaction);
+        is_whole = copy_batch(actor, batch, transaction);
       });
     } catch (const HandlerFailure&) {
       return {};
@@ -65,7 +72,9 @@ void relay(Actor& actor) {
     has_ended = true;
     if (status.error_code == protocol::ErrorCode::offset_out_of_range)
       actor.history.has_bad_offset = true;
-    actor.require(may_end_with(actor, status, has_worked), "session ends", status.text);
+    actor.require(
+        may_end_with(actor, status, has_worked) || (!is_whole && status.next == NextStep::fix),
+        "session ends", status.text);
     const Instant now = actor.instance.now();
     const Instant since =
         std::max(stopped_at.value_or(now), actor.history.held_until(actor.instance));

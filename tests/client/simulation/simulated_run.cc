@@ -37,7 +37,10 @@ class SimulatedRun {
       return static_cast<Process&>(it).threads().held_until();
     };
     around_.taps.emplace_back(WireWatch(history_));
-    around_.findings.reach(refused_commit_path, false);
+    for (const char* path :
+         {refused_commit_path, left_batch_path, left_transaction_path, left_handler_path,
+          refused_seek_path, warm_commit_path, warm_abort_path, read_past_path, dead_letter_path})
+      around_.findings.reach(path, false);
     for (const Program& it : plan.programs)
       supervisor_.add(it.name,
                       blocking([this, &it](Instance& self) { run_program(history_, it, self); }));

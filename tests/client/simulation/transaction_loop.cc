@@ -1,6 +1,6 @@
-// An untidy relay of a Consumer and a Producer: it stops inside batches, stores offsets, rereads
-// old input and throws anywhere. It does only what the headers and each NextStep say, so the
-// checker's exactly-once and progress show whether those are true.
+// An untidy relay of a Consumer and a Producer: it stops inside batches, stores offsets, warms a
+// cache from old input and throws anywhere. It always means to copy each record once. So the
+// checker requires exactly that, and a call may be refused only if the program has broken a rule.
 #include "client/consumer.h"
 #include "client/producer.h"
 #include "tests/client/simulation/actor.h"
@@ -22,13 +22,16 @@ class TransactionLoop {
     for (Status status = start(); actor_.is_running() && status.next < NextStep::verify;) {
       try {
         if (actor_.program.assigns && happens(4)) rewind();
-        if (may_seek_ && happens(8)) reread();
+        if (may_seek_ && warms_ && happens(4)) start_warm_up();
         status = poll(std::chrono::seconds(1));
         if (status.next == NextStep::close) break;
-        if (!batch_.empty()) status = is_bound_ ? transact_bound() : transact();
+        end_warm_ups();
+        if (!work_.empty()) status = is_bound_ ? transact_bound() : transact();
       } catch (const LoopFailure&) {
         status = {NextStep::abort};
       }
+      // After an abort, its old input would come again and be refused for ever.
+      if (has_warmed_ && status.next == NextStep::fix) break;
       if (!status) status = recover(status);
     }
     actor_.unlocked([this] {
@@ -52,8 +55,10 @@ class TransactionLoop {
   Status start() {
     const auto topics = std::span(actor_.plan.topics).first(actor_.plan.relays_both ? 2 : 1);
     if (!actor_.program.assigns) {
-      const auto count = [this](const std::vector<TopicPartition>&) { ++rebalances_; };
-      return consumer_.subscribe({topics.begin(), topics.end()}, {count, count, count});
+      const auto forget = [this](const std::vector<TopicPartition>& partitions) {
+        for (const TopicPartition& it : partitions) warming_.erase(it);
+      };
+      return consumer_.subscribe({topics.begin(), topics.end()}, {forget, forget, forget});
     }
     std::vector<TopicPartition> partitions;
     for (const auto& it : std::span(actor_.plan.script.cluster.topics).first(topics.size()))
@@ -65,6 +70,10 @@ class TransactionLoop {
     if (status.next < NextStep::verify)
       status = actor_.call("Producer::abort", limit_, [&] { return producer_.abort(); });
     if (!is_bound_) rewind();
+    warming_.clear();
+    if (std::exchange(has_sought_back_, false)) actor_.history.paths.insert(warm_abort_path);
+    if (status && is_bound_ && !work_.empty() && happens(4)) status = send_dead_letter();
+    work_ = {};
     actor_.sleep(100, 300);
     if (status || !happens(2)) return status;
     actor_.history.paths.insert("a consumer outlives its producer");
@@ -73,33 +82,60 @@ class TransactionLoop {
     return actor_.call("Producer::init", limit_, [&] { return producer_.init(); });
   }
 
-  void rewind() {
-    (void)actor_.call("Consumer::rewind", {}, [&] { return consumer_.rewind(); });
+  // The program takes the aborted batch for done, apart from one record.
+  Status send_dead_letter() {
+    actor_.history.paths.insert(dead_letter_path);
+    if (actor_.call("Producer::begin", limit_, [&] { return producer_.begin(consumer_); })) {
+      send(work_.back());
+      const Status status =
+          actor_.call("Producer::commit", 2 * limit_, [&] { return producer_.commit(); });
+      actor_.require(!status, "dead letter", "it has committed without a poll");
+    }
+    return actor_.call("Producer::abort", limit_, [&] { return producer_.abort(); });
   }
 
-  // Looks at old records of one partition, as to warm a cache, and returns to where it was.
-  void reread() {
+  void rewind() {
+    (void)actor_.call("Consumer::rewind", {}, [&] { return consumer_.rewind(); });
+    warming_.clear();
+  }
+
+  // Reads one partition from its start into a cache, while the others go on working.
+  void start_warm_up() {
     const std::vector<TopicPartition> all = consumer_.assignment();
-    if (all.empty()) return;
+    if (all.empty() || !warming_.empty()) return;
     const TopicPartition id = actor_.dice.pick(all);
-    const std::optional<std::int64_t> position = consumer_.position(id);
-    if (!position) return;
-    for (const TopicPartition& it : all)
-      if (it != id) (void)consumer_.pause(it);
-    (void)(happens(2) ? consumer_.seek_to_beginning(id) : consumer_.seek(id, *position / 2));
-    const int rebalances = rebalances_;
-    (void)poll(std::chrono::milliseconds(300));
-    if (!batch_.empty()) actor_.history.paths.insert("a relay rereads old input");
-    if (rebalances != rebalances_ || happens(4))
-      rewind();
-    else
-      (void)consumer_.seek(id, *position);
-    for (const TopicPartition& it : consumer_.assignment()) (void)consumer_.resume(it);
+    std::int64_t end = consumer_.position(id).value_or(-1);
+    if (!(happens(2) ? consumer_.seek_to_beginning(id) : consumer_.seek(id, 0))) {
+      actor_.history.paths.insert(refused_seek_path);
+      return;
+    }
+    has_warmed_ = true;
+    if (end < 0 && !consumer_.committed(id, end)) return rewind();
+    warming_[id] = end;
+  }
+
+  [[nodiscard]] bool is_for_cache(const client::ConsumedRecord& record) const {
+    const auto it = warming_.find({std::string(record.topic), record.partition});
+    return it != warming_.end() && record.offset < it->second;
+  }
+
+  // A warm partition returns to its offset, or just reads on.
+  void end_warm_ups() {
+    std::erase_if(warming_, [this](const auto& it) {
+      const auto& [id, end] = it;
+      if (end <= 0 || consumer_.position(id) < end) return false;
+      if (std::ranges::any_of(work_, [this](auto& record) { return !is_for_cache(record); })) {
+        actor_.history.paths.insert(read_past_path);
+        return false;
+      }
+      work_ = {};
+      return has_sought_back_ = consumer_.seek(id, end).ok();
+    });
   }
 
   // Leaves the end of the batch for the next poll.
   void hand_back() {
-    if (!may_seek_ || work_.empty() || !happens(6)) return;
+    if (!may_seek_ || has_warmed_ || work_.empty() || !happens(6)) return;
     const auto kept =
         static_cast<std::size_t>(actor_.dice.between(0, static_cast<int>(work_.size()) - 1));
     for (; work_.size() > kept; work_ = work_.first(work_.size() - 1)) {
@@ -121,17 +157,31 @@ class TransactionLoop {
     return status;
   }
 
-  // Returns false if it has stopped early, which only the stored offsets show.
+  void send(const client::ConsumedRecord& it) {
+    actor_.unlocked([&] { producer_.send(actor_.plan.output, it.key, it.value, it.headers); });
+  }
+
+  // Returns false if it has stopped early, which it does not tell the client.
   bool send_batch() {
-    for (const client::ConsumedRecord& it : work_) {
-      if (happens(20 * static_cast<int>(work_.size()))) throw LoopFailure();
-      actor_.unlocked([&] { producer_.send(actor_.plan.output, it.key, it.value, it.headers); });
-      if (!stores_) continue;
-      (void)consumer_.store_offset(it);
-      if (work_.size() == batch_.size() && happens(4 * static_cast<int>(work_.size())))
-        return false;
+    const int size = static_cast<int>(work_.size());
+    if (!warming_.empty()) actor_.history.paths.insert(warm_commit_path);
+    bool is_left = false;
+    try {
+      for (const client::ConsumedRecord& it : batch_) {
+        if (&it == work_.data() + size) break;
+        if (is_for_cache(it)) continue;
+        if (happens(10 * size)) throw LoopFailure();
+        send(it);
+        if (stores_) (void)consumer_.store_offset(it);
+        is_left = work_.size() == batch_.size() && happens((stores_ ? 4 : 20) * size);
+        if (is_left) break;
+      }
+    } catch (const LoopFailure&) {
+      if (work_.size() < batch_.size() || !happens(2)) throw;
+      is_left = true;
     }
-    return true;
+    if (is_left) actor_.history.paths.insert(left_transaction_path);
+    return !is_left;
   }
 
   // It spans polls without a rebalance callback, so only the library protects it.
@@ -149,7 +199,7 @@ class TransactionLoop {
     }
     if (!status) return status;
     status = actor_.call("Producer::commit", 2 * limit_, [&] { return producer_.commit(); });
-    actor_.require(status.next != NextStep::fix || !is_whole || may_need_repair_, "bound commit",
+    actor_.require(status.next != NextStep::fix || !is_whole || may_be_refused(), "bound commit",
                    status.text);
     return status;
   }
@@ -166,6 +216,8 @@ class TransactionLoop {
     dawdle();
     // Also after an error, which must prevent the commit.
     status = actor_.call("Producer::commit", limit_, [&] { return producer_.commit(); });
+    actor_.require(status.next != NextStep::fix || !is_whole || may_be_refused(), "commit",
+                   status.text);
     if (status && !is_whole) rewind();
     return status;
   }
@@ -179,9 +231,14 @@ class TransactionLoop {
     });
     actor_.require(status.ok() || status.next == NextStep::abort ||
                        status.next == NextStep::close ||
-                       (status.next == NextStep::fix && may_need_repair_),
+                       (status.next == NextStep::fix && may_be_refused()),
                    "send_offsets", status.text);
     return status;
+  }
+
+  [[nodiscard]] bool may_be_refused() const {
+    return has_warmed_ ||
+           actor_.plan.script.has(FaultKind::withdraw_credentials, FaultKind::lose_tail);
   }
 
   void dawdle() {
@@ -197,9 +254,10 @@ class TransactionLoop {
   // An offset that the application passes in has no topic id.
   const bool may_seek_ =
       !actor_.plan.relays_both || !actor_.plan.script.has(FaultKind::delete_topic);
-  const bool may_need_repair_ =
-      actor_.plan.script.has(FaultKind::withdraw_credentials, FaultKind::lose_tail);
-  int rebalances_ = 0;
+  const bool warms_ = actor_.dice.one_in(3);
+  std::map<TopicPartition, std::int64_t> warming_;  // the offset at which its work begins
+  bool has_warmed_ = false;
+  bool has_sought_back_ = false;
   client::Batch batch_;
   std::span<const client::ConsumedRecord> work_;  // the part of the batch that is to be sent
   client::Consumer consumer_{consumer_options()};

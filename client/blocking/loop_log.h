@@ -1,0 +1,83 @@
+// Remembers where the application's loops over a consumer's batches have stopped. Without it, a
+// commit would include the records after a `break` or an exception. Any thread may run such a loop,
+// and the batch may be gone by the time of the commit.
+#pragma once
+
+#include <atomic>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <set>
+#include <span>
+#include <vector>
+
+#include "client/blocking/checkpoint.h"
+#include "client/blocking/monitor.h"
+#include "client/loop_iterator.h"
+
+namespace fencepost::client {
+
+class LoopLog;
+
+// Where the records of a batch came from.
+struct BatchSource : std::enable_shared_from_this<BatchSource> {
+  // Consecutive records of one partition.
+  struct Run {
+    std::shared_ptr<Checkpoint> checkpoint;
+    std::size_t end_index = 0;
+    Checkpoint::Delivery delivery;
+  };
+
+  std::weak_ptr<LoopLog> log;
+  std::vector<Run> runs;
+  std::atomic<bool> skips_rest = false;
+};
+
+class LoopLog {
+ public:
+  struct Unfinished {
+    std::int64_t offset = 0;  // the first of its partition
+    bool is_in_hand = false;  // the loop has stopped at this record
+  };
+  using Partitions = std::map<const Checkpoint*, Unfinished>;
+
+  explicit LoopLog(std::shared_ptr<Monitor> monitor) : monitor_(std::move(monitor)) {}
+
+  // Loops that start from now on do not count for the batches of polls before this event.
+  void finish_batches(std::uint64_t poll) { first_open_poll_ = poll; }
+  // A commit from inside a loop says that the record in hand is finished.
+  void finish_record_in_hand() const;
+  // Returns what the loops that were left early have not finished, and forgets them.
+  Partitions take_left();
+  // The same without forgetting, and also for the loops in which this thread is now.
+  [[nodiscard]] Partitions unfinished() const;
+  // The application has said where this partition continues, whatever its loops so far have done.
+  void note_seek(const Checkpoint& checkpoint);
+  // The application has named this offset. If the record before it is in hand, that is finished.
+  void note_offset(Checkpoint& checkpoint, std::int64_t offset) const;
+
+ private:
+  friend struct BatchPass;
+  struct Pass : BatchPass {
+    std::shared_ptr<const BatchSource> source;
+    const CallingThread* thread = nullptr;  // null if the pass is not in the log
+    int exceptions = 0;                     // that were in flight at its start
+    bool is_left = false;
+    std::set<const Checkpoint*> sought;
+
+    [[nodiscard]] std::span<const BatchSource::Run> open_runs() const;
+    void add_unfinished(Partitions& partitions) const;
+  };
+
+  void remove(std::unique_ptr<Pass> pass, BatchPass::Ending ending);
+  // Whether it was left early, or is a loop in which this thread is now.
+  [[nodiscard]] bool counts(const Pass& pass) const;
+
+  const std::shared_ptr<Monitor> monitor_;
+  std::atomic<std::uint64_t> first_open_poll_ = 0;
+  mutable std::mutex mutex_;
+  std::vector<Pass*> passes_;                // a running one belongs to its iterator
+  std::vector<std::unique_ptr<Pass>> left_;  // at most one for each batch and thread
+};
+
+}  // namespace fencepost::client
