@@ -19,8 +19,9 @@ struct BatchSource;
 struct BatchPass {
   enum class Ending { complete, early, unknown };
 
+  // Returns null if the consumer no longer cares about this batch.
   static BatchPass* start(const BatchSource& source, bool is_loop);
-  // Destroys the pass.
+  // The iterator must not use the pass after this.
   void end(Ending ending);
 
   bool is_loop = false;       // otherwise it may be a search, which only an exception leaves early
@@ -105,6 +106,7 @@ class LoopIterator {
   void note_position() const {
     if (at_ == watch_.end) return end_pass(BatchPass::Ending::complete);
     if (watch_.pass == nullptr) watch_.pass = BatchPass::start(*watch_.source, watch_.is_loop);
+    if (watch_.pass == nullptr) return end_pass(BatchPass::Ending::unknown);
     watch_.pass->remaining = static_cast<std::size_t>(watch_.end - at_);
     watch_.pass->offset = at_->offset;
   }

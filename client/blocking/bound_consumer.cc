@@ -51,7 +51,7 @@ Failure BoundConsumer::take_offsets(std::uint64_t first_output, std::uint64_t la
       return Problem{Scope::transaction, Cause::aborted,
                      "abort() came before the consumer was bound, and could not rewind " +
                          to_string(it.partition)};
-    if (receiver_->has_stored() && !work.is_handed_back && work.stored_end < work.end)
+    if (receiver_->has_stored() && !work.is_handed_back && work.finished_end < work.end)
       return wrong_call(
           "begin(consumer) commits every polled record, but store_offset() has left "
           "out some of " +

@@ -88,7 +88,6 @@ void Checkpoint::apply(std::int64_t target) {
     if (!origin_) origin_ = Origin{work_.resume, is_sought_};
     is_sought_ = true;
     work_.resume = {target};
-    work_.stored_end = target;
   }
   if (group_offset() >= 0 && work_.resume.offset == group_offset()) {
     is_sought_ = false;
@@ -97,7 +96,6 @@ void Checkpoint::apply(std::int64_t target) {
   if (!is_uncommitted) work_ = {work_.resume};
   if (target >= work_.end) return;
   work_.end = target;
-  work_.finished_end = std::min(work_.finished_end, target);
   work_.is_handed_back = true;
 }
 
@@ -119,20 +117,11 @@ void Checkpoint::note_delivery(Delivery delivery, std::int32_t leader_epoch, Ins
   const std::lock_guard lock(mutex_);
   pass_gap({delivery.first, leader_epoch});
   seek_.reset();
-  if (!work_.is_uncommitted()) {
-    work_.stored_end = delivery.first;
-    work_.first_poll = delivery.poll;
-  }
+  if (!work_.is_uncommitted()) work_.first_poll = delivery.poll;
   work_.end = delivery.end;
   work_.finished_end = std::min(work_.finished_end, delivery.first);
   work_.is_handed_back = false;
   worked_at_ = now;
-}
-
-void Checkpoint::note_stored(std::int64_t offset) {
-  const std::lock_guard lock(mutex_);
-  work_.stored_end = std::max(work_.stored_end, offset);
-  work_.finished_end = std::max(work_.finished_end, offset);
 }
 
 void Checkpoint::note_finished(std::int64_t offset) {

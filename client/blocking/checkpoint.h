@@ -31,8 +31,7 @@ class Checkpoint {
   struct Work {
     Position resume;
     std::int64_t end = resume.offset;  // after the last, unless a seek has handed that back
-    std::int64_t stored_end = end;     // by store_offset()
-    std::int64_t finished_end = -1;    // by any call that names an offset
+    std::int64_t finished_end = -1;    // by store_offset(), or a commit that is under way
     std::uint64_t first_poll = 0;      // an event; 0 if no record is uncommitted
     bool is_handed_back = false;       // a seek has set the end
     bool is_in_doubt = false;          // a loop that was left early has set the end, at some time
@@ -64,7 +63,6 @@ class Checkpoint {
   // The position may have passed markers and aborted records.
   void note_position(Position position, Instant now);
   void note_delivery(Delivery delivery, std::int32_t leader_epoch, Instant now);
-  void note_stored(std::int64_t offset);
   void note_finished(std::int64_t offset);
   // The first of these records that is not committed, stored, handed back or rewound.
   [[nodiscard]] std::optional<std::int64_t> first_unfinished(Delivery delivery) const;

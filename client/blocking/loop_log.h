@@ -4,6 +4,7 @@
 #pragma once
 
 #include <atomic>
+#include <list>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -59,25 +60,27 @@ class LoopLog {
  private:
   friend struct BatchPass;
   struct Pass : BatchPass {
+    std::shared_ptr<LoopLog> log;  // until it is left
     std::shared_ptr<const BatchSource> source;
-    const CallingThread* thread = nullptr;  // null if the pass is not in the log
-    int exceptions = 0;                     // that were in flight at its start
-    bool is_left = false;
+    const CallingThread* thread = nullptr;
+    int exceptions = std::uncaught_exceptions();
     std::set<const Checkpoint*> sought;
 
+    [[nodiscard]] bool is_left() const { return log == nullptr; }
+    // They begin with the run of the record in hand.
     [[nodiscard]] std::span<const BatchSource::Run> open_runs() const;
     void add_unfinished(Partitions& partitions) const;
   };
 
-  void remove(std::unique_ptr<Pass> pass, BatchPass::Ending ending);
   // Whether it was left early, or is a loop in which this thread is now.
-  [[nodiscard]] bool counts(const Pass& pass) const;
+  [[nodiscard]] bool counts(const Pass& pass) const {
+    return pass.is_left() || (pass.thread == monitor_->current_thread() && pass.is_loop);
+  }
 
   const std::shared_ptr<Monitor> monitor_;
   std::atomic<std::uint64_t> first_open_poll_ = 0;
   mutable std::mutex mutex_;
-  std::vector<Pass*> passes_;                // a running one belongs to its iterator
-  std::vector<std::unique_ptr<Pass>> left_;  // at most one for each batch and thread
+  std::list<Pass> passes_;  // at most one that is left for each batch and thread
 };
 
 }  // namespace fencepost::client

@@ -10,8 +10,6 @@ namespace {
 
 using Change = Subscription::Change;
 
-namespace {
-
 Failure check_partitions(const std::vector<TopicPartition>& partitions) {
   for (const TopicPartition& it : partitions)
     if (check_topic_name(it.topic) || it.partition < 0)
@@ -24,8 +22,6 @@ Problem end_of(const Subscription& it) {
           it.end->ok() ? "the consumer has left its group" : it.end->error().text, nullptr,
           it.membership.refusal()};
 }
-
-}  // namespace
 
 }  // namespace
 

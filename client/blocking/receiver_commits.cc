@@ -120,7 +120,7 @@ Failure Receiver::store(CommittedOffset offset) {
     return Problem{Scope::partition, Cause::rebalanced,
                    to_string(offset.partition) + " is not assigned to this consumer"};
   has_stored_ = true;
-  assigned->checkpoint->note_stored(offset.offset);
+  assigned->checkpoint->note_finished(offset.offset);
   assigned->stored = std::move(offset);
   assigned->is_stored_before_seek = false;
   return {};

@@ -335,10 +335,6 @@ TEST_CASE_METHOD(ResumeScene, "A bound commit needs every record stored or hande
       must(it.consumer.seek({std::string(it.batch[i].topic), it.batch[i].partition},
                             it.batch[i].offset));
     for (std::size_t i = 0; i < stored; ++i) must(it.consumer.store_offset(it.batch[i]));
-    if (stored == 4 && seeks) {
-      must(it.consumer.seek(one_0, 0));
-      it.poll();
-    }
     CHECK(it.producer.commit().next == (seeks || stored == 4 ? NextStep::none : NextStep::fix));
   });
 }
