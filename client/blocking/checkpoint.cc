@@ -131,9 +131,8 @@ void Checkpoint::note_finished(std::int64_t offset) {
 
 std::optional<std::int64_t> Checkpoint::first_unfinished(Delivery delivery) const {
   const std::lock_guard lock(mutex_);
-  const std::int64_t first = std::max({delivery.first, work_.resume.offset, work_.finished_end});
-  const bool is_pending = work_.is_uncommitted() && delivery.poll >= work_.first_poll;
-  if (!is_pending || first >= std::min(delivery.end, work_.end)) return std::nullopt;
+  const std::int64_t first = std::max(delivery.first, work_.finished_end);
+  if (first >= std::min(delivery.end, work_.end)) return std::nullopt;
   return first;
 }
 
@@ -223,6 +222,7 @@ void Checkpoint::note_commit(Position position, std::optional<std::uint64_t> fen
   state_.is_claimed = is_sought_ = work_.is_in_doubt = false;
   outcome_ = Outcome::open;
   if (fence) state_.staged.reset();
+  if (fence) work_.finished_end = std::max(work_.finished_end, position.offset);
   shown_.reset();
   origin_.reset();
   work_.resume = position;

@@ -31,10 +31,12 @@ class Checkpoint {
   struct Work {
     Position resume;
     std::int64_t end = resume.offset;  // after the last, unless a seek has handed that back
-    std::int64_t finished_end = -1;    // by store_offset(), or a commit that is under way
-    std::uint64_t first_poll = 0;      // an event; 0 if no record is uncommitted
-    bool is_handed_back = false;       // a seek has set the end
-    bool is_in_doubt = false;          // a loop that was left early has set the end, at some time
+    // The records before it are stored, void, or in a commit. A commit counts from its call,
+    // because its response may come after a seek back.
+    std::int64_t finished_end = std::numeric_limits<std::int64_t>::max();
+    std::uint64_t first_poll = 0;  // an event; 0 if no record is uncommitted
+    bool is_handed_back = false;   // a seek has set the end
+    bool is_in_doubt = false;      // a loop that was left early has set the end, at some time
 
     [[nodiscard]] bool is_uncommitted() const { return first_poll != 0; }
   };

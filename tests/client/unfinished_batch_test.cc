@@ -281,6 +281,34 @@ TEST_CASE_METHOD(BatchScene, "A record that always fails holds up only its parti
   });
 }
 
+TEST_CASE_METHOD(BatchScene, "A late commit does not finish records after a seek", "[batch]") {
+  play([&] {
+    LoopInstance it = holding({});
+    cluster().faults().add(
+        {.action = FaultAction::delay, .api_key = ApiKey::offset_commit, .delay = 2s});
+    must(it.consumer.commit_async());
+    must(it.consumer.seek(one_0, 1));
+    it.poll();
+    REQUIRE(group_offset() == -1);
+    self->sleep(5s);
+    REQUIRE(group_offset() == 4);
+    break_at_two(it.batch);
+    CHECK(read(it.consumer) == Strings{"2", "3"});
+  });
+}
+
+TEST_CASE_METHOD(BatchScene, "A search of a committed or void batch has no effect", "[batch]") {
+  const bool commits = GENERATE(false, true);
+  play([&] {
+    LoopInstance it = holding({});
+    must(it.begin());
+    must(commits ? it.producer.commit() : it.abort());
+    must(it.consumer.seek(one_0, 4));
+    break_at_two(it.batch);
+    CHECK(read(it.consumer).empty());
+  });
+}
+
 TEST_CASE_METHOD(BatchScene, "One thread's loop does not finish another's", "[batch]") {
   play([&] {
     LoopInstance it = holding({});
