@@ -75,16 +75,15 @@ void Checkpoint::note_seek(std::int64_t target, bool is_replay) {
 void Checkpoint::note_found(std::int64_t offset) {
   const std::lock_guard lock(mutex_);
   if (!seek_) return;
-  if (!work_.is_uncommitted()) work_.resume = {offset};
+  if (!work_.has_polled) work_.resume = {offset};
   apply(offset);
 }
 
-// While records are uncommitted, no seek raises the resume position: their output would be lost.
+// Between a poll and its commit, no seek raises the resume position: output could be lost.
 void Checkpoint::apply(std::int64_t target) {
   seek_ = target;
-  const bool is_uncommitted = work_.is_uncommitted();
-  if (is_uncommitted && target < 0) return;
-  if (is_uncommitted ? target < work_.resume.offset : target != work_.resume.offset) {
+  if (work_.has_polled && target < 0) return;
+  if (work_.has_polled ? target < work_.resume.offset : target != work_.resume.offset) {
     if (!origin_) origin_ = Origin{work_.resume, is_sought_};
     is_sought_ = true;
     work_.resume = {target};
@@ -93,7 +92,7 @@ void Checkpoint::apply(std::int64_t target) {
     is_sought_ = false;
     origin_.reset();
   }
-  if (!is_uncommitted) work_ = {work_.resume};
+  if (!work_.has_polled) work_ = {work_.resume};
   if (target >= work_.end) return;
   work_.end = target;
   work_.is_handed_back = true;
@@ -101,7 +100,7 @@ void Checkpoint::apply(std::int64_t target) {
 
 // Retention may delete a gap, so the resume position does not stay before it.
 void Checkpoint::pass_gap(Position position) {
-  if (!work_.is_uncommitted() && work_.resume.offset >= work_.end &&
+  if (!work_.has_polled && work_.resume.offset >= work_.end &&
       position.offset > work_.resume.offset)
     work_.resume = position;
 }
@@ -118,6 +117,7 @@ void Checkpoint::note_delivery(Delivery delivery, std::int32_t leader_epoch, Ins
   pass_gap({delivery.first, leader_epoch});
   seek_.reset();
   if (!work_.is_uncommitted()) work_.first_poll = delivery.poll;
+  work_.has_polled = true;
   work_.end = delivery.end;
   work_.finished_end = std::min(work_.finished_end, delivery.first);
   work_.is_handed_back = false;
@@ -148,7 +148,7 @@ Checkpoint::Position Checkpoint::rewind() {
     follow_group();
     return work_.resume;
   }
-  work_ = {work_.resume};
+  work_ = {.resume = work_.resume, .has_polled = work_.has_polled};
   seek_.reset();
   const bool is_aborted =
       std::exchange(outcome_, Outcome::open) == Outcome::aborted && !state_.staged;
@@ -227,6 +227,7 @@ void Checkpoint::note_commit(Position position, std::optional<std::uint64_t> fen
   origin_.reset();
   work_.resume = position;
   if (position.offset >= work_.end) work_.first_poll = 0;
+  work_.has_polled = work_.is_uncommitted();
   if (seek_ && *seek_ != position.offset)
     apply(*seek_);
   else

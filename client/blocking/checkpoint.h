@@ -36,6 +36,7 @@ class Checkpoint {
     std::int64_t finished_end = std::numeric_limits<std::int64_t>::max();
     std::uint64_t first_poll = 0;  // an event; 0 if no record is uncommitted
     bool is_handed_back = false;   // a seek has set the end
+    bool has_polled = false;       // since the last commit, even if an abort has voided the records
     bool is_in_doubt = false;      // a loop that was left early has set the end, at some time
 
     [[nodiscard]] bool is_uncommitted() const { return first_poll != 0; }

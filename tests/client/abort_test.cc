@@ -70,6 +70,20 @@ TEST_CASE_METHOD(AbortScene, "Nothing skips a batch that an abort has voided", "
   });
 }
 
+TEST_CASE_METHOD(AbortScene, "A second abort undoes a seek past void records", "[abort]") {
+  const bool polls = GENERATE(false, true);
+  play([&] {
+    LoopInstance it = holding_second_batch();
+    must(it.abort());
+    must(it.consumer.seek(one_0, 4));
+    must(it.begin());
+    must(it.send());
+    if (polls) it.poll();
+    must(it.abort());
+    CHECK(copies_after(it) == numbers_below(6));
+  });
+}
+
 TEST_CASE_METHOD(AbortScene, "A scope guard's abort after each commit costs nothing", "[abort]") {
   play([&] {
     LoopInstance it = holding_second_batch();

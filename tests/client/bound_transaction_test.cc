@@ -48,6 +48,7 @@ TEST_CASE_METHOD(LoopScene, "After an abort, the first uncommitted record comes 
     must(it.consumer.assign({one_0}));
     std::int64_t position = -1;
     std::int64_t committed = 0;
+    std::int64_t voided = INT64_MAX;  // the lowest offset that was polled since that commit
     const auto seek = [&] {
       position = dice.one_in(4) ? 0 : dice.between(1, 20);
       if (position < committed) return must(it.consumer.replay(one_0, position));
@@ -56,12 +57,12 @@ TEST_CASE_METHOD(LoopScene, "After an abort, the first uncommitted record comes 
     };
     for (int round = 0; round < 12; ++round) {
       if (round == 0 || dice.one_in(3)) seek();
-      std::int64_t first = position;
+      std::int64_t first = std::min(position, voided);
       must(it.begin());
       for (int polls = dice.between(0, 3); polls > 0; --polls) {
         it.poll();
         REQUIRE(it.batch[0].offset == position);
-        first = std::min(first, position);
+        voided = first = std::min(first, position);
         position += static_cast<std::int64_t>(it.batch.size());
         if (polls > 1 && dice.one_in(3)) seek();
       }
@@ -73,6 +74,7 @@ TEST_CASE_METHOD(LoopScene, "After an abort, the first uncommitted record comes 
         must(it.producer.commit());
         REQUIRE(group_offset() == position);
         committed = position;
+        voided = INT64_MAX;
       }
     }
   });
