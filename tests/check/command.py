@@ -145,6 +145,17 @@ def case_reports() -> None:
     assert run(["bash", "-c", trial["replay"]], 1).startswith("FAIL: 3 records copied from aborted input")
 
 
+def case_password_on_the_command_line() -> None:
+    options = "--junit secret.xml --html secret.html --logs secret-logs --only aborted-input"
+    program = ["env", "REGISTRY_PASSWORD=s3cret", *relay("--mistake", "uncommitted")]
+    reports = [Path("secret.xml"), Path("secret.html")]
+    text = check(options, program, 1)
+    reports += Path("secret-logs").rglob("report.txt")
+    assert len(reports) > 2, reports
+    for it in [text, *(report.read_text() for report in reports)]:
+        assert "REGISTRY_PASSWORD=***" in it and "s3cret" not in it, it
+
+
 def case_verify() -> None:
     program = relay("--shape", "timestamp")
     assert "differ in word 3; if that is a time or a random id, remove it with --normalize" in check("--only kill", program, 3)

@@ -487,7 +487,7 @@ std::string Runner::replay_command(const Faults& faults, bool adds_kafka) const 
   if (!faults.empty()) words.insert(words.end(), {"--only", name_of(faults)});
   words.emplace_back("--");
   words.insert(words.end(), options_.command.begin(), options_.command.end());
-  words = shown_command(std::move(words), options_);
+  words = shown_command(std::move(words));
   for (std::string& word : words) word = shell_quoted(word);
   if (adds_kafka)
     words.insert(words.begin() + std::ssize(options_.replay_prefix), R"(--kafka "$KAFKA_HOME")");

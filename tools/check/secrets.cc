@@ -1,5 +1,7 @@
 #include "tools/check/secrets.h"
 
+#include <algorithm>
+#include <array>
 #include <utility>
 
 #include "protocol/base/text.h"
@@ -90,10 +92,7 @@ std::string without_secrets(std::string_view text) {
   return kept;
 }
 
-std::vector<std::string> shown_command(std::vector<std::string> words, const Options& options) {
-  if (!options.has_outside_state() && options.teardown_command.empty() &&
-      options.verify_command.empty() && options.normalize_command.empty())
-    return words;
+std::vector<std::string> shown_command(std::vector<std::string> words) {
   bool is_secret = false;
   for (std::string& word : words) {
     word = std::exchange(is_secret, is_secret_option(lower_case(word))) ? "***"

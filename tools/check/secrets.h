@@ -2,9 +2,8 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
-
-#include "tools/check/options.h"
 
 namespace fencepost::check {
 
@@ -12,8 +11,7 @@ namespace fencepost::check {
 // header or JSON member such as "password" or "token". A value that is a shell variable stays.
 std::string without_secrets(std::string_view text);
 
-// The words of a command as a report shows them. If the check involves only Kafka they stay,
-// because its logins are then those of its own throw-away cluster, and a replay needs them.
-std::vector<std::string> shown_command(std::vector<std::string> words, const Options& options);
+// The words of a command as a report shows them.
+std::vector<std::string> shown_command(std::vector<std::string> words);
 
 }  // namespace fencepost::check

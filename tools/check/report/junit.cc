@@ -39,7 +39,7 @@ std::string junit_report(const CheckResult& result, const Options& options) {
   // An inconclusive check must not look green, even if no trial is to blame.
   if (result.verdict == Status::inconclusive && result.count(Status::inconclusive) == 0)
     trials.push_back({"verdict", {}, Status::inconclusive, result.reason});
-  tools::JunitSuite suite{"fencepost check " + join(shown_command(options.command, options), " "),
+  tools::JunitSuite suite{"fencepost check " + join(shown_command(options.command), " "),
                           to_seconds(result.duration)};
   for (const TrialResult& trial : trials) suite.cases.push_back(junit_case(trial));
   // Each note and warning is one line here, so that it can be searched for.

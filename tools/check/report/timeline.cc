@@ -96,7 +96,7 @@ std::string timeline_page(const CheckResult& result, const Options& options) {
   std::string page =
       fmt::format("{}<h1 class=\"{}\">{}</h1>\n<p><code>{}</code></p>\n<pre>{}</pre>\n",
                   timeline_head, name_of(result.verdict), escape_markup(verdict_line(result)),
-                  escape_markup(join(shown_command(options.command, options), " ")),
+                  escape_markup(join(shown_command(options.command), " ")),
                   escape_markup(coverage_text(result)));
   std::string rows;
   int number = 0;
