@@ -44,7 +44,7 @@ std::optional<HttpTarget> parse_http_url(std::string_view url) {
   return HttpTarget{uses_tls, address->front(), path.starts_with('/') ? path : "/" + path};
 }
 
-// Releases of cpp-httplib have different names for the next two calls.
+// Releases of cpp-httplib have different names for what the next three functions use.
 SSL_CTX* openssl_context_of(auto& http) {
   if constexpr (requires { http.tls_context(); })
     return static_cast<SSL_CTX*>(http.tls_context());
@@ -57,6 +57,13 @@ void send_path_as_given(auto& http) {
     http.set_path_encode(false);
   else
     http.set_url_encode(false);
+}
+
+template <class HttpError>
+bool is_handshake_failure(HttpError error) {
+  if constexpr (requires { HttpError::SSLServerHostnameVerification; })
+    if (error == HttpError::SSLServerHostnameVerification) return true;
+  return error == HttpError::SSLConnection || error == HttpError::SSLServerVerification;
 }
 
 // The only encoder that all releases of httplib have is for queries, and newer ones let it keep
@@ -83,6 +90,7 @@ Result<std::unique_ptr<httplib::ClientImpl>> make_http_client(const TokenEndpoin
   const Result<void> configured = protocol::tls::configure(
       openssl_context_of(*http), protocol::tls::Context::Side::client, endpoint.tls);
   if (!configured) return configured.error();
+  if (endpoint.tls.verifies_server) protocol::tls::always_verify_peer(openssl_context_of(*http));
   X509_VERIFY_PARAM* checks = SSL_CTX_get0_param(openssl_context_of(*http));
   if (endpoint.verifies_host && X509_VERIFY_PARAM_set1_ip_asc(checks, host.c_str()) != 1 &&
       X509_VERIFY_PARAM_set1_host(checks, host.data(),
@@ -104,7 +112,9 @@ httplib::Request make_token_post(const TokenEndpoint& endpoint, const HttpTarget
       {"Authorization", "Basic " + to_base64(as_bytes(credential(endpoint.client_id) + ":" +
                                                       credential(endpoint.client_secret)))}};
   post.body = "grant_type=client_credentials";
-  if (!endpoint.scope.empty()) post.body += "&scope=" + form_encoded(endpoint.scope);
+  if (!endpoint.scope.empty())
+    post.body +=
+        "&scope=" + (endpoint.encodes_scope ? form_encoded(endpoint.scope) : endpoint.scope);
   if (!endpoint.audience.empty()) post.body += "&audience=" + form_encoded(endpoint.audience);
   return post;
 }
@@ -141,8 +151,7 @@ Result<BearerToken> request_token(const TokenEndpoint& endpoint, const HttpTarge
   if (body.size() > token_bytes_max || (response && response->status / 100 == 2))
     return parse_token(body, request.now, "the response of " + name);
   if (response) return http_status_error(name, response->status, body, endpoint.client_secret);
-  if (response.error() == httplib::Error::SSLConnection ||
-      response.error() == httplib::Error::SSLServerVerification)
+  if (is_handshake_failure(response.error()))
     return Error{
         ErrorKind::cannot_connect,
         "the TLS handshake with " + name + " failed; check its host name and https.ca.location"};

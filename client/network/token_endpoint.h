@@ -15,6 +15,7 @@ struct TokenEndpoint {
   std::string scope;                 // optional
   std::string audience;              // optional
   bool encodes_credentials = false;  // URL-encodes id and secret in the Authorization header
+  bool encodes_scope = false;        // otherwise it goes into the form as it is
   Duration connect_timeout = std::chrono::seconds(10);
   Duration read_timeout = std::chrono::seconds(10);
   protocol::tls::ContextSettings tls;

@@ -68,10 +68,13 @@ Result<TokenFetch> read_endpoint(SettingReader& reader, const JaasEntry& jaas,
     return invalid_argument(
         "the token endpoint needs sasl.oauthbearer.client.id and sasl.oauthbearer.client.secret, "
         "or clientId and clientSecret in sasl.jaas.config");
-  endpoint.scope = first_given(
-      {reader.text({"sasl.oauthbearer.scope"}), jaas.option("scope"), jaas.option("oauth.scope")});
-  endpoint.audience = jaas.option("oauth.audience");
   endpoint.encodes_credentials = reader.boolean("sasl.oauthbearer.header.urlencode");
+  // librdkafka never encodes the scope, Java 4.4 does with that setting, and Strimzi always.
+  const std::string scope =
+      first_given({reader.text({"sasl.oauthbearer.scope"}), jaas.option("scope")});
+  endpoint.scope = first_given({scope, jaas.option("oauth.scope")});
+  endpoint.encodes_scope = endpoint.encodes_credentials || scope.empty();
+  endpoint.audience = jaas.option("oauth.audience");
   reader.read("sasl.login.connect.timeout.ms", endpoint.connect_timeout);
   reader.read("sasl.login.read.timeout.ms", endpoint.read_timeout);
   Result<TokenFetch> plain = token_from_endpoint(endpoint);

@@ -154,6 +154,15 @@ Result<void> configure(SSL_CTX* context, Context::Side side, const ContextSettin
   return {};
 }
 
+// OpenSSL calls this at the start of a handshake, after the last chance of others to set the mode.
+void always_verify_peer(SSL_CTX* context) {
+  SSL_CTX_set_info_callback(context, [](const SSL* connection, int event, int) {
+    if (event == SSL_CB_HANDSHAKE_START)
+      SSL_set_verify(const_cast<SSL*>(connection), SSL_VERIFY_PEER,
+                     [](int is_valid, X509_STORE_CTX*) { return is_valid; });
+  });
+}
+
 Result<Context> Context::make(Side side, const ContextSettings& settings) {
   const std::shared_ptr<SSL_CTX> context(SSL_CTX_new(TLS_method()), &SSL_CTX_free);
   if (Result<void> done = configure(context.get(), side, settings); !done.ok()) return done.error();

@@ -5,12 +5,12 @@ import time
 from pathlib import Path
 
 from .case import Case, jaas
-from .token_servers import SCOPE, SECRET, signed_token, start_endpoint
+from .token_servers import ENCODED_SCOPE, SCOPE, SECRET, signed_token, start_endpoint
 
 MODULE = "oauthbearer.OAuthBearerLoginModule"
 URL = "sasl.oauthbearer.token.endpoint.url="
 COMMAND = "sasl.oauthbearer.token.command="
-CLIENT = {"clientId": "op", "clientSecret": SECRET, "scope": SCOPE}
+CLIENT = {"clientId": "op", "clientSecret": SECRET, "scope": ENCODED_SCOPE}
 SHORT_TIMEOUT = "request.timeout.ms=2000"
 
 
@@ -53,7 +53,7 @@ def endpoint_cases(address):
     client = jaas(MODULE, **CLIENT)
     yield case("JAAS options", http, client)
     for prefix in ["sasl.oauthbearer.client.", "sasl.oauthbearer.client.credentials.client."]:
-        lines = [f"{prefix}id=op", f"{prefix}secret={SECRET}", f"sasl.oauthbearer.scope={SCOPE}"]
+        lines = [f"{prefix}id=op", f"{prefix}secret={SECRET}", f"sasl.oauthbearer.scope={ENCODED_SCOPE}"]
         yield case(prefix + "id", http + "/token?a=b", "sasl.oauthbearer.method=oidc", *lines)
     strimzi = {
         "client.id": "op",
@@ -62,7 +62,8 @@ def endpoint_cases(address):
         "token.endpoint.uri": url,
     }
     yield case("Strimzi", jaas(MODULE, **{f"oauth.{key}": it for key, it in strimzi.items()}))
-    yield case("URL encoding", http + "/encoded", client, "sasl.oauthbearer.header.urlencode=true")
+    unencoded = jaas(MODULE, **CLIENT | {"scope": SCOPE})
+    yield case("URL encoding", http + "/encoded", unencoded, "sasl.oauthbearer.header.urlencode=true")
     yield case("wrong secret", http + "/encoded", client, code=1, message="401 'invalid_client'")
     yield case("retry", http + "/flaky", client)
     yield case("endpoint down", http + "/down", client, code=3, message="HTTP 503")
@@ -74,15 +75,25 @@ def endpoint_cases(address):
 
     https = f"{URL}https://{start_endpoint('broker-store.pem').address}/token"
     system = {"SSL_CERT_FILE": "root.pem"}
-    untrusted = {"code": 3, "message": "TLS handshake", "environment": system}
     yield case("system CAs", https, client, environment=system)
     yield case("own CA", https, client, "https.ca.location=root.pem")
     yield case("JKS", https, jaas(MODULE, **CLIENT, **{"ssl.truststore.location": "trust.jks"}))
-    yield case("unknown CA", https, client, code=3, message="TLS handshake")
-    yield case(
-        "own CA replaces system CAs", https, client, "https.ca.location=other.pem", **untrusted
-    )
-    yield case("wrong host name", https.replace("127.0.0.1", "localhost"), client, **untrusted)
+
+
+def unverified_endpoints(fencepost: Path, address: str) -> None:
+    endpoint = start_endpoint("broker-store.pem")
+    https, client = f"{URL}https://{endpoint.address}/token", jaas(MODULE, **CLIENT)
+    case, system = cases_for(address), {"SSL_CERT_FILE": "root.pem"}
+    untrusted = {"code": 3, "message": "TLS handshake"}
+    for it in [
+        case("unknown issuer", https, client, **untrusted),
+        case("own CA replaces system CAs", https, client, "https.ca.location=other.pem", environment=system, **untrusted),
+        case("wrong name", https.replace("127.0.0.1", "localhost"), client, environment=system, **untrusted),
+    ]:
+        it(fencepost)
+        assert not endpoint.requests, it.name
+    case("trusted", https, client, environment=system)(fencepost)
+    assert endpoint.requests
 
 
 def unsecured_cases(address):

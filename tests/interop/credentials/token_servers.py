@@ -17,6 +17,7 @@ from cluster_process import connect, frame, read_frame
 
 SECRET = "client+s3cret/:"
 SCOPE = "kafka a&b"
+ENCODED_SCOPE = "kafka%20a%26b"
 SASL_HANDSHAKE, SASL_AUTHENTICATE, SASL_AUTHENTICATION_FAILED = 17, 36, 58
 
 

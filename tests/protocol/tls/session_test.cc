@@ -1,6 +1,8 @@
 // Two TLS sessions that hand each other their bytes.
 #include "protocol/tls/session.h"
 
+#include <openssl/err.h>
+#include <openssl/ssl.h>
 #include <openssl/x509.h>
 
 #include <array>
@@ -88,6 +90,36 @@ TEST_CASE("a damaged PEM block is not taken for the end of its file", "[protocol
   world.client.revocation_lists = block("X509 CRL");
   CHECK(Context::make(Context::Side::client, world.client).error().text.find("damaged") !=
         std::string::npos);
+}
+
+TEST_CASE("a client verifies the server even if its context's owner turns that off",
+          "[protocol][tls]") {
+  World world;
+  // Whether a client of another library completes its handshake.
+  const auto connects = [&world](const char* host) {
+    const std::unique_ptr<SSL_CTX, decltype(&SSL_CTX_free)> context(SSL_CTX_new(TLS_method()),
+                                                                    &SSL_CTX_free);
+    REQUIRE(configure(context.get(), Context::Side::client, world.client).ok());
+    always_verify_peer(context.get());
+    SSL_CTX_set_verify(context.get(), SSL_VERIFY_NONE, [](int, X509_STORE_CTX*) { return 1; });
+    const std::unique_ptr<SSL, decltype(&SSL_free)> client(SSL_new(context.get()), &SSL_free);
+    X509_VERIFY_PARAM_set1_host(SSL_get0_param(client.get()), host, 0);
+    SSL_set_bio(client.get(), BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
+    SSL_connect(client.get());
+    ByteVector hello(BIO_ctrl_pending(SSL_get_wbio(client.get())));
+    BIO_read(SSL_get_wbio(client.get()), hello.data(), static_cast<int>(hello.size()));
+    Session server(*Context::make(Context::Side::server, world.server));
+    REQUIRE(server.receive(hello).ok());
+    const ByteVector response = server.take_output();
+    BIO_write(SSL_get_rbio(client.get()), response.data(), static_cast<int>(response.size()));
+    const bool is_established = SSL_connect(client.get()) == 1;
+    ERR_clear_error();
+    return is_established;
+  };
+  CHECK(connects("localhost"));
+  CHECK_FALSE(connects("example.org"));
+  world.client.authorities = tests::make_authority("other").certificate;
+  CHECK_FALSE(connects("localhost"));
 }
 
 TEST_CASE("a context that OpenSSL could not create is an error", "[protocol][tls]") {
