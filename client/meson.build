@@ -92,9 +92,6 @@ client_sources += files(
   'consumer/leader_fetch_turns.cc',
   'settings/tls_files.cc',
   'producer/produce_encoding.cc',
-  'settings/foreign_file.cc',
-  'settings/foreign_setting.cc',
-  'settings/security_protocol.cc',
 )
 
 client_lib = static_library('client', client_sources, override_options: one_unit,

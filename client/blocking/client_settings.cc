@@ -3,11 +3,8 @@
 #include <algorithm>
 #include <cstdio>
 #include "client/blocking/host.h"
-#include "client/settings/foreign_setting.h"
 #include "client/settings/oauth_settings.h"
-#include "client/text/text_file.h"
 #include "protocol/base/by_duration.h"
-#include "protocol/base/nearest.h"
 #include "protocol/base/text.h"
 
 namespace fencepost::client {
@@ -35,6 +32,18 @@ Partitioner read_partitioner(SettingReader& reader) {
   const std::vector<std::string> names = split_at(find_key("partitioner")->type.words, ' ');
   return static_cast<Partitioner>(std::ranges::find(names, reader.word("partitioner")) -
                                   names.begin());
+}
+
+// The two clients' defaults put a key into different partitions, so neither is safe here.
+Failure check_partitioner_is_named(SettingReader& reader) {
+  if (!reader.last_of({"partitioner"}).value.empty()) return {};
+  for (const auto& [name, setting] : reader.settings().by_name())
+    if (is_librdkafka_name(name))
+      return wrong_call(setting.origin + name +
+                        " is a setting of librdkafka, so a record with a key needs the setting "
+                        "partitioner: consistent_random places keys as librdkafka does by default, "
+                        "and murmur2_random as Java's client does");
+  return {};
 }
 
 TokenFetch token_from_callback(const std::function<OAuthToken()>& callback) {
@@ -71,36 +80,10 @@ SenderSettings read_sender(SettingReader& reader) {
   read_guarantees(reader, producer.transactional_id || reader.role() == ClientRole::session,
                   pipeline);
   sender.partitioner = read_partitioner(reader);
+  sender.key_refusal = check_partitioner_is_named(reader);
   reader.read("queue.buffering.max.messages", sender.buffered_records_max);
   if (sender.buffered_records_max == 0) sender.buffered_records_max = SIZE_MAX;
   return sender;
-}
-
-// A file's unknown keys are ignored, which would leave this setting on.
-void refuse_other_spellings(SettingReader& reader, const char* key, std::string_view subject) {
-  if (reader.is_set(key)) return;
-  for (const auto& [name, setting] : reader.settings().by_name()) {
-    const ForeignSetting foreign(setting);
-    std::string word = foreign.name;
-    std::erase(word, '.');
-    // A database has an auto-commit too.
-    const bool is_for_kafka = word.size() <= subject.size() + std::size("enable") ||
-                              word.find("kafka") != std::string::npos ||
-                              word.find("consumer") != std::string::npos ||
-                              foreign.is_for_kafka() || word.starts_with("properties");
-    const std::string right = "enable" + std::string(subject);
-    const bool is_switch = word.find(subject) != std::string::npos &&
-                           (word.ends_with(subject) || word.find("enable") != std::string::npos);
-    const bool has_kafkas_spelling =
-        foreign.has(std::string_view(key)) && lower_case(name).find(subject) == std::string::npos;
-    const bool is_alike = (!word.ends_with(right) && edit_distance(word, right) <= 2) ||
-                          (is_for_kafka && is_switch) || has_kafkas_spelling;
-    const bool is_on = foreign.value.empty() || foreign.value == "true" || foreign.value == "1";
-    if (is_alike && find_key(name) == nullptr && !is_on)
-      reader.refuse(
-          invalid_argument(setting.origin + quoted_value(name) +
-                           " has no effect, so the consumer would commit by itself; set " + key));
-  }
 }
 
 ReceiverSettings read_receiver(SettingReader& reader, bool is_session) {
@@ -126,8 +109,6 @@ ReceiverSettings read_receiver(SettingReader& reader, bool is_session) {
     reader.require("group.id");
   } else if (commits && !receiver.membership.member.group_id.empty()) {
     receiver.auto_commit_interval = interval;
-    refuse_other_spellings(reader, "enable.auto.commit", "autocommit");
-    refuse_other_spellings(reader, "enable.auto.offset.store", "autooffsetstore");
   }
   reader.read("default.api.timeout.ms", receiver.api_timeout);
   reader.read("max.poll.records", receiver.poll_records_max);

@@ -19,6 +19,7 @@ struct SenderSettings {
   std::size_t record_bytes_max = 0;
   std::size_t buffered_records_max = 0;
   Partitioner partitioner = Partitioner::murmur2_random;
+  Failure key_refusal;                  // for a record with a key and without a partition
   std::size_t sticky_bytes = 0;         // of records without a key, before the partition changes
   std::optional<Duration> sticky_time;  // the same in time
 };

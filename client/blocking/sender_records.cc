@@ -24,6 +24,7 @@ Failure Sender::borrow(const OutgoingRecord& record, std::size_t& bytes) {
   if (record.timestamp.value_or(0) < 0)
     return wrong_call("a record's timestamp is " + std::to_string(*record.timestamp) +
                       ", but must not be negative");
+  if (settings_.key_refusal && record.key && !record.partition) return settings_.key_refusal;
   borrow_record(borrowed_, record);
   bytes = size_of(borrowed_);
   if (bytes <= settings_.record_bytes_max) return std::nullopt;

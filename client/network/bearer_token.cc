@@ -50,7 +50,9 @@ std::string to_base64_url(std::string_view text) {
 Result<BearerToken> parse_token(std::string_view text, Instant now, const std::string& source) {
   if (text.size() > token_bytes_max)
     return Error{ErrorKind::refused, source + " is larger than 1 MiB"};
-  BearerToken token{std::string(trimmed(decode_text(text)))};
+  if (const Result<void> checked = check_utf8(text); !checked)
+    return Error{ErrorKind::refused, source + ", " + checked.error().text};
+  BearerToken token{std::string(trimmed(plain_lines(text)))};
   if (token.value.starts_with('{')) {
     const nlohmann::json response = nlohmann::json::parse(token.value, nullptr, false);
     const auto value = response.find("access_token");

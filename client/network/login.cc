@@ -12,6 +12,7 @@ Task<Duration> log_in(Connection& connection, Transport& transport, Clock& clock
   if (!token) {
     Error error = token.error();
     error.text = "cannot authenticate with " + connection.address() + ": " + error.text;
+    if (error.kind == ErrorKind::refused) error.text += options.refusal_hint;
     co_return error;
   }
   options.token = token->value;

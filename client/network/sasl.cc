@@ -69,7 +69,7 @@ std::string rejected_credentials(const SaslOptions& options, const std::string& 
     return "the token is refused: " + quoted_value(reason) +
            "; check its issuer, audience and scope";
   return "user '" + options.username + "' is refused: " + reason +
-         "; check sasl.username and sasl.password";
+         "; check sasl.username and sasl.password" + options.refusal_hint;
 }
 
 }  // namespace

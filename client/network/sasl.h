@@ -25,6 +25,7 @@ struct SaslOptions {
   std::shared_ptr<TokenSource> token_source = {};
   // SASL extensions of OAUTHBEARER (KIP-342) and SCRAM (tokenauth=true for a delegation token).
   std::map<std::string, std::string> extensions = {};
+  std::string refusal_hint = {};  // appended to the error if the credentials are refused
 };
 
 // One exchange, without I/O: tokens go out, challenges come in.

@@ -18,25 +18,24 @@ Result<T> read_for_command(const Settings& settings, T (*read)(SettingReader&)) 
 }  // namespace
 
 Result<void> Configuration::set(std::string_view name, std::string_view value) {
-  return after_change(settings_.set(name, value, ClientRole::command));
+  return settings_.set(name, value, ClientRole::command);
 }
 
 Result<void> Configuration::set(std::string_view assignment) {
-  return after_change(settings_.set(assignment, ClientRole::command));
+  return settings_.set(assignment, ClientRole::command);
 }
 
 Result<void> Configuration::read_properties(std::string_view text) {
-  return after_change(settings_.read_properties(text));
+  return settings_.read_properties(text);
 }
 
 Result<void> Configuration::read_file(const std::string& path) {
-  return after_change(settings_.read_file(path));
+  return settings_.read_file(path);
 }
 
-Result<void> Configuration::after_change(Result<void> changed) {
+std::vector<Address> Configuration::bootstrap() const {
   SettingReader reader(settings_);
-  if (changed) bootstrap_ = read_bootstrap(reader);
-  return changed;
+  return read_bootstrap(reader);
 }
 
 Result<std::vector<Address>> Configuration::bootstrap_servers() const {

@@ -2,7 +2,6 @@
 // file as Kafka's own tools read it.
 #pragma once
 
-#include <initializer_list>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -27,17 +26,17 @@ class Configuration {
   Result<void> set(std::string_view name, std::string_view value);
   // "name=value"
   Result<void> set(std::string_view assignment);
-  // A whole property file, as parse_properties() takes it. As Kafka's clients do, it passes over
-  // keys that mean nothing here (serializers, ...), except one that is nearly a key of ours. Those
-  // of a group member have no effect either: metadata.max.age.ms and session.timeout.ms are in its
-  // GroupMembershipOptions. The error names the line. Values are checked, and their variables
-  // resolved, by the function below that uses them.
+  // A whole property file, by the rules in client/REFERENCE.md. The error names the line, and
+  // nothing is set then. settings().warnings() lists the lines with unknown keys. The keys of a
+  // group member have no effect: metadata.max.age.ms and session.timeout.ms are in its
+  // GroupMembershipOptions. Values are checked, and their variables resolved, by the function below
+  // that uses them.
   Result<void> read_properties(std::string_view text);
   // The same from a file. Error io when it cannot be read.
   Result<void> read_file(const std::string& path);
 
   // Empty: not set, or not valid.
-  const std::vector<Address>& bootstrap() const { return bootstrap_; }
+  std::vector<Address> bootstrap() const;
   // The same, with an error if the value is not valid.
   Result<std::vector<Address>> bootstrap_servers() const;
   // With client id, timeout and SASL user. Error invalid_argument when the settings do not fit each
@@ -49,14 +48,10 @@ class Configuration {
   // Nothing without TLS. Reads the certificate files. Errors: invalid_argument, io; they name the
   // key.
   Result<std::optional<TlsOptions>> tls() const;
-  // Every key that was set, including those that mean nothing to this class.
+  // Every known key that was set, including those that mean nothing to this class.
   const Settings& settings() const { return settings_; }
 
  private:
-  // Updates bootstrap_, and returns the result of the change.
-  Result<void> after_change(Result<void> changed);
-
-  std::vector<Address> bootstrap_;
   Settings settings_;
 };
 

@@ -32,6 +32,7 @@ class JaasScanner {
     if (rest_.starts_with("“") || rest_.starts_with("‘") || rest_.starts_with("„"))
       return invalid_argument("a value is in typographic quotes; use straight quotes (\")");
     std::string text(rest_.substr(0, rest_.find_first_of(ends)));
+    if (text.contains("\u00a0")) return invalid_argument("a space is non-breaking; type it again");
     rest_.remove_prefix(text.size());
     return text;
   }
@@ -91,6 +92,7 @@ Result<JaasEntry> parse_jaas_entry(JaasScanner& scanner) {
     if (scanner.take('=')) {
       Result<std::string> value = scanner.word(" \t\r\n;");
       if (!value) return value.error();
+      if (!check_utf8(*value)) return invalid_argument("a value is not UTF-8; save it as UTF-8");
       entry.options[*name] = std::move(*value);
     } else if (entry.login_module.empty()) {
       entry.login_module = std::move(*name);
@@ -102,7 +104,8 @@ Result<JaasEntry> parse_jaas_entry(JaasScanner& scanner) {
 // Passes each entry with its section's name to `take`, until that returns false.
 template <class Take>
 Result<void> read_jaas_sections(std::string_view text, Take take) {
-  JaasScanner scanner(text);
+  const std::string lines = plain_lines(text);
+  JaasScanner scanner(lines);
   while (!scanner.is_at_end()) {
     const Result<std::string> section = scanner.word(" \t\r\n{");
     if (!section) return section.error();

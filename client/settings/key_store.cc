@@ -19,7 +19,7 @@ constexpr std::size_t chain_length_max = 10;
 using CertificateList = std::vector<OpensslPointer<X509>>;
 
 Error unknown_store_format() {
-  return invalid_argument("is not in PEM form, and not JKS, PKCS12 or DER");
+  return invalid_argument("is not in PEM form, and not JKS, PKCS12 or DER; save PEM as UTF-8");
 }
 
 std::string pem_block(const std::string& label, std::string_view der) {
@@ -153,7 +153,7 @@ Result<ClientIdentity> read_key_store(std::string_view bytes, const StoreAccess&
     if (!contents) return contents.error();
     return choose_identity(*contents, authorities);
   }
-  if (const std::string text = decode_text(bytes); text.find("-----BEGIN ") != std::string::npos)
+  if (const std::string text = plain_lines(bytes); text.find("-----BEGIN ") != std::string::npos)
     return read_pem_identity(text, access);
   if (from_der(bytes, &d2i_X509, &X509_free))
     return ClientIdentity{pem_block("CERTIFICATE", bytes), ""};

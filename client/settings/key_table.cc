@@ -15,6 +15,10 @@ constexpr SettingType number(std::int64_t least, std::int64_t most = INT32_MAX) 
 constexpr SettingType choice(std::string_view words, std::string_view description = {}) {
   return {Kind::choice, words, description};
 }
+// An empty value, as from a variable, must not flip it.
+constexpr SettingType switch_of(std::string_view words, std::string_view description) {
+  return {.kind = Kind::choice, .words = words, .description = description, .may_be_empty = false};
+}
 // Its reader checks the range, because configurations with invalid levels are in use.
 constexpr SettingType level(std::int64_t least, std::int64_t most, std::string_view description) {
   return {Kind::text, "", description, least, most};
@@ -23,8 +27,9 @@ constexpr SettingType only(std::string_view words) {
   return {Kind::unsupported, words};
 }
 constexpr SettingType text;
+constexpr SettingType ignored{Kind::ignored};
 constexpr SettingType never = only("");
-constexpr SettingType boolean = choice("true t 1 false f 0", "true or false");
+constexpr SettingType boolean = switch_of("true t 1 false f 0", "true or false");
 constexpr SettingType positive = number(1);
 constexpr SettingType bytes{Kind::number, "", "a number of bytes", 0, INT64_MAX};
 constexpr SettingType duration{Kind::number, "", "a number of milliseconds"};
@@ -41,9 +46,9 @@ constexpr unsigned blocking = senders | receivers | role_bit(ClientRole::admin);
 constexpr unsigned libraries = blocking | processor;
 constexpr unsigned all = libraries | command;
 
-// Guard no further key: working files often misspell them, because Java ignores unknown keys.
-constexpr auto guarded = SettingKey::Spelling::guarded;
 constexpr auto exclusive = SettingKey::Spelling::exclusive;
+constexpr auto librdkafka = SettingKey::Spelling::librdkafka;
+constexpr auto java = SettingKey::Spelling::java;
 
 constexpr std::string_view kerberos = "Selects `GSSAPI` if there is no mechanism and no password";
 constexpr std::string_view token_source = "A [token source](REFERENCE.md#oauth)";
@@ -54,15 +59,10 @@ constexpr std::string_view without_prefix = "write the setting without the prefi
 
 constexpr SettingKey rows[] = {
     // Connections.
-    {"bootstrap.servers metadata.broker.list",
-     {Kind::addresses},
-     "",
-     all,
-     "As `--bootstrap`",
-     guarded},
-    {"client.id", text, "fencepost", all, "", guarded},
+    {"bootstrap.servers metadata.broker.list", {Kind::addresses}, "", all, "As `--bootstrap`"},
+    {"client.id", text, "fencepost", all},
     {"request.timeout.ms socket.timeout.ms", timeout, "30000", all,
-     "Also how long a Processor waits for a broker at the start", guarded},
+     "Also how long a Processor waits for a broker at the start"},
     {"socket.connection.setup.timeout.ms", timeout, "10000", blocking,
      "Can only shorten the default"},
     {"connections.max.idle.ms", timeout_or_off, "540000", all,
@@ -85,21 +85,22 @@ constexpr SettingKey rows[] = {
      "The subjects of the [debug log](OPERATIONS.md#the-debug-log), such as `broker,cgrp,eos`"},
     {"config.providers", text, "", all, "See [config providers](REFERENCE.md#config-providers)"},
     {"security.protocol",
-     choice("plaintext ssl sasl_plaintext sasl_ssl", "PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL"),
-     "PLAINTEXT", all, "Required with any setting for TLS or SASL", guarded},
+     switch_of("plaintext ssl sasl_plaintext sasl_ssl",
+               "PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL"),
+     "PLAINTEXT", all,
+     "Required with any setting for TLS or SASL, and with an [unknown "
+     "line](REFERENCE.md#settings-files) in a file"},
     // Producing.
     {"transactional.id", text, "", senders | command,
      "A session makes up a unique one; a fixed one for each instance lets a restart end the open "
-     "transaction at once",
-     guarded},
-    {"transaction.timeout.ms", timeout, "60000", writers | command, "", guarded},
+     "transaction at once"},
+    {"transaction.timeout.ms", timeout, "60000", writers | command},
     {"transaction.two.phase.commit.enable", boolean, "false", senders | command,
      "Needs a `transactional.id`, whose transactions then never time out (KIP-939). The brokers "
-     "need this setting and `unstable.api.versions.enable`",
-     guarded},
+     "need this setting and `unstable.api.versions.enable`"},
     {"compression.type compression.codec",
      choice("none gzip snappy lz4 zstd inherit", "none, gzip, snappy, lz4 or zstd"), "none",
-     writers | command, "", guarded},
+     writers | command},
     {"compression.level", level(-1, 22, "a number from -1 to 22"), "-1", writers | command,
      "-1 selects the codec's default. gzip takes a level above 9 as 9, and lz4 one above 12 as 12. "
      "This key and the codec's own replace each other. A value outside a key's range is ignored, "
@@ -111,8 +112,7 @@ constexpr SettingKey rows[] = {
      writers | command},
     {"delivery.timeout.ms message.timeout.ms", duration, "120000", writers | command,
      "From `send()` to the record's result; for the Processor and commands, from the first attempt "
-     "of a batch. 0 selects the maximum, about 24 days",
-     guarded},
+     "of a batch. 0 selects the maximum, about 24 days"},
     {"linger.ms queue.buffering.max.ms",
      {Kind::decimal, "", duration.description},
      "5",
@@ -120,12 +120,11 @@ constexpr SettingKey rows[] = {
      "`flush()` and `commit()` do not wait for it"},
     {"batch.size", bytes, "1000000", writers | command,
      "A producer or session moves records without a key to another partition after this many bytes "
-     "if it is set, or else after 16384",
-     guarded},
+     "if it is set, or else after 16384"},
     {"buffer.memory", bytes, "33554432 processor=67108864", writers | command,
-     "In a Processor, the [uncommitted work](../fencing/REFERENCE.md#memory) of all partitions",
-     guarded},
-    {"queue.buffering.max.kbytes", positive, "", senders, "Replaces `buffer.memory`, in KiB"},
+     "In a Processor, the [uncommitted work](../fencing/REFERENCE.md#memory) of all partitions"},
+    {"queue.buffering.max.kbytes", positive, "", senders, "Replaces `buffer.memory`, in KiB",
+     librdkafka},
     {"max.request.size message.max.bytes", positive, "", senders,
      "Limits a record and a request; by default `buffer.memory` does, up to 50 MiB"},
     {"max.block.ms", duration, "60000", senders,
@@ -133,7 +132,7 @@ constexpr SettingKey rows[] = {
     {"max.in.flight.requests.per.connection max.in.flight", positive, "5", senders,
      "At most 5 are used"},
     {"queue.buffering.max.messages", number(0), "0", senders,
-     "Limits the buffer in records too; 0 does not"},
+     "Limits the buffer in records too; 0 does not", librdkafka},
     {"acks request.required.acks", choice("all -1 1 0"), "all processor=all", senders,
      "`1` and `0` turn idempotence off, and can lose acknowledged records. Transactions need "
      "`all`"},
@@ -143,11 +142,14 @@ constexpr SettingKey rows[] = {
      "Applies only without idempotence. Otherwise `delivery.timeout.ms` alone limits the retries"},
     {"partitioner",
      choice("murmur2_random murmur2 consistent_random consistent fnv1a_random fnv1a random"),
-     "murmur2_random processor=murmur2_random", senders,
-     "The default is Java's. librdkafka's default is `consistent_random`"},
+     "murmur2_random", writers,
+     "The default is Java's, and the only one that a Processor takes. With a name in italics, a "
+     "producer has no default: librdkafka's is `consistent_random`",
+     librdkafka},
     {"sticky.partitioning.linger.ms", duration, "", senders,
      "How long records without a key stay on one partition, instead of for `batch.size`. If only "
-     "`partitioner` is set, they move after 10 ms at the latest"},
+     "`partitioner` is set, they move after 10 ms at the latest",
+     librdkafka},
     // Groups and fetching.
     {"group.id", text, "", readers, "`subscribe()`, commits, a session and a Processor need it"},
     {"group.instance.id", text, "", readers, "Makes the member static"},
@@ -155,9 +157,8 @@ constexpr SettingKey rows[] = {
      "`consumer` (KIP-848) needs Kafka 4.0"},
     {"partition.assignment.strategy", text, "range", readers,
      "`range`, `roundrobin`, `cooperative-sticky` or a list. With several, the group selects one, "
-     "and every "
-     "rebalance revokes all partitions. Java's class names work "
-     "too. Unsupported with `group.protocol=consumer`"},
+     "and every rebalance revokes all partitions. Java's class names work too. Unsupported with "
+     "`group.protocol=consumer`"},
     {"session.timeout.ms", timeout, "45000", readers,
      "A member without a confirmed heartbeat for this long gets no records. With the consumer "
      "protocol, set it to the brokers' `group.consumer.session.timeout.ms`"},
@@ -239,22 +240,20 @@ constexpr SettingKey rows[] = {
      "How many partitions are [folded at once](../fencing/REFERENCE.md#threads)", exclusive},
     // TLS.
     {"ssl.truststore.location ssl.ca.location", text, "", all,
-     "A store or a folder. Without one, or with `ssl.ca.location=probe`: the system's CAs",
-     guarded},
-    {"ssl.truststore.certificates ssl.ca.pem", text, "", all, "Inline PEM", guarded},
-    {"ssl.truststore.type", text, "", all, "The content decides the format", guarded},
+     "A store or a folder. Without one, or with `ssl.ca.location=probe`: the system's CAs"},
+    {"ssl.truststore.certificates ssl.ca.pem", text, "", all, "Inline PEM"},
+    {"ssl.truststore.type", text, "", all, "The content decides the format"},
     {"ssl.truststore.password", text, "", all},
-    {"ssl.keystore.location", text, "", all, "The client's certificate and key", guarded},
-    {"ssl.keystore.type", text, "", all, "The content decides the format; `PKCS11` is refused",
-     guarded},
+    {"ssl.keystore.location", text, "", all, "The client's certificate and key"},
+    {"ssl.keystore.type", text, "", all, "The content decides the format; `PKCS11` is refused"},
     {"ssl.keystore.password", text, "", all},
-    {"ssl.certificate.location", text, "", all, "The client's certificate", guarded},
-    {"ssl.key.location", text, "", all, "The client's key", guarded},
-    {"ssl.keystore.certificate.chain ssl.certificate.pem", text, "", all, "Inline PEM", guarded},
-    {"ssl.keystore.key ssl.key.pem", text, "", all, "Inline PEM", guarded},
-    {"ssl.key.password", text, "", all, "Defaults to the key store's password", guarded},
+    {"ssl.certificate.location", text, "", all, "The client's certificate"},
+    {"ssl.key.location", text, "", all, "The client's key"},
+    {"ssl.keystore.certificate.chain ssl.certificate.pem", text, "", all, "Inline PEM"},
+    {"ssl.keystore.key ssl.key.pem", text, "", all, "Inline PEM"},
+    {"ssl.key.password", text, "", all, "Defaults to the key store's password"},
     {"ssl.endpoint.identification.algorithm", choice("https none", "https, or empty for none"),
-     "https", all, "Empty or `none` skips the host name check", guarded},
+     "https", all, "Empty or `none` skips the host name check"},
     {"enable.ssl.certificate.verification", boolean, "true", all,
      "`false` accepts any broker certificate"},
     {"ssl.crl.location", text, "", all, "PEM revocation lists for the broker's certificate"},
@@ -268,16 +267,15 @@ constexpr SettingKey rows[] = {
             "PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER"),
      "", all,
      "`PLAIN`, unless the JAAS module is that of OAUTHBEARER. Without TLS, this key or the module "
-     "has to "
-     "ask for `PLAIN`. `GSSAPI` (Kerberos) and `AWS_MSK_IAM` are refused when SASL is selected",
-     guarded},
-    {"sasl.username", text, "", all, "", guarded},
-    {"sasl.password", text, "", all, "", guarded},
-    {"sasl.jaas.config", text, "", all, "The option `tokenauth=true` selects a delegation token",
-     guarded},
+     "has to ask for `PLAIN`. `GSSAPI` (Kerberos) and `AWS_MSK_IAM` are refused when SASL is "
+     "selected"},
+    {"sasl.username", text, "", all},
+    {"sasl.password", text, "", all},
+    {"sasl.jaas.config", text, "", all, "The option `tokenauth=true` selects a delegation token"},
     {"java.security.auth.login.config -Djava.security.auth.login.config", text, "", all,
      "A JAAS file with a `KafkaClient` section, used if no other credentials are set. Commands "
-     "find the second name in `KAFKA_OPTS`, and ignore it without SASL"},
+     "find the second name in `KAFKA_OPTS`, and ignore it without SASL",
+     java},
     {"sasl.kerberos.service.name", text, "", all, kerberos},
     {"sasl.kerberos.keytab", text, "", all, kerberos},
     {"sasl.kerberos.principal", text, "", all, kerberos},
@@ -286,11 +284,13 @@ constexpr SettingKey rows[] = {
     {"enable.sasl.oauthbearer.unsecure.jwt", boolean, "false", all, token_source},
     {"sasl.oauthbearer.config", text, "", all, "The claims of an unsigned JWT"},
     {"sasl.oauthbearer.client.id sasl.oauthbearer.client.credentials.client.id", text, "", all,
-     "Sent with HTTP Basic authentication. In JAAS: `clientId`"},
+     "Sent with HTTP Basic authentication. In JAAS: `clientId`", java},
     {"sasl.oauthbearer.client.secret sasl.oauthbearer.client.credentials.client.secret", text, "",
-     all, "In JAAS: `clientSecret`"},
-    {"sasl.oauthbearer.header.urlencode", boolean, "false", all, "URL-encodes the id and secret"},
-    {"sasl.oauthbearer.scope", text, "", all, "The scope to request. In JAAS: `scope`"},
+     all, "In JAAS: `clientSecret`", java},
+    {"sasl.oauthbearer.header.urlencode", boolean, "false", all,
+     "URL-encodes the id, secret and scope"},
+    {"sasl.oauthbearer.scope", text, "", all,
+     "The scope to request, which is sent as it is. In JAAS: `scope`"},
     {"sasl.oauthbearer.extensions", text, "", all, "Such as `a=1,b=2`. In JAAS: `extension_NAME`"},
     {"https.ca.location", text, "", all,
      "CAs of the token endpoint, instead of the system's. In JAAS: `ssl.*`"},
@@ -359,46 +359,44 @@ constexpr SettingKey rows[] = {
      only("bytearraydeserializer bytebufferdeserializer bytesdeserializer stringdeserializer"), "",
      readers, "keys and values are returned as bytes"},
     // The other settings of Java's clients (4.4) and librdkafka (2.15).
-    {"api.version.fallback.ms api.version.request api.version.request.timeout.ms "
-     "auto.include.jmx.reporter batch.num.messages bootstrap.resolve.timeout.ms "
-     "broker.address.family broker.address.ttl broker.version.fallback "
-     "buffer.memory.allocation.strategy builtin.features check.crcs client.software.name "
-     "client.software.version consume.callback.max.messages coordinator.query.interval.ms "
-     "delivery.report.only.error enable.metrics.push enable.random.seed enable.sparse.connections "
-     "enabled_events "
-     "exclude.internal.topics fetch.error.backoff.ms fetch.queue.backoff.ms "
-     "internal.termination.signal internal.throw.on.fetch.stable.offset.unsupported "
-     "log.connection.close log.queue log.thread.name log_level message.copy.max.bytes "
-     "metadata.max.idle.ms metadata.recovery.rebootstrap.trigger.ms metric.reporters "
-     "metrics.num.samples metrics.recording.level metrics.sample.window.ms offset.store.path "
-     "offset.store.sync.interval.ms partitioner.adaptive.partitioning.enable produce.offset.report "
-     "queue.buffering.backpressure.threshold queued.min.messages receive.buffer.bytes "
-     "receive.message.max.bytes reconnect.backoff.jitter.ms reconnect.backoff.max.ms "
-     "reconnect.backoff.ms retry.backoff.max.ms retry.backoff.ms sasl.kerberos.kinit.cmd "
-     "sasl.kerberos.min.time.before.relogin sasl.kerberos.ticket.renew.jitter "
-     "sasl.kerberos.ticket.renew.window.factor sasl.login.refresh.buffer.seconds "
-     "sasl.login.refresh.min.period.seconds sasl.login.refresh.window.jitter "
-     "sasl.login.retry.backoff.max.ms sasl.login.retry.backoff.ms "
+    {"auto.include.jmx.reporter bootstrap.resolve.timeout.ms buffer.memory.allocation.strategy "
+     "check.crcs enable.metrics.push exclude.internal.topics "
+     "internal.throw.on.fetch.stable.offset.unsupported metadata.max.idle.ms "
+     "metadata.recovery.rebootstrap.trigger.ms metric.reporters metrics.num.samples "
+     "metrics.recording.level metrics.sample.window.ms partitioner.adaptive.partitioning.enable "
+     "receive.buffer.bytes reconnect.backoff.max.ms reconnect.backoff.ms retry.backoff.max.ms "
+     "retry.backoff.ms sasl.kerberos.kinit.cmd sasl.kerberos.min.time.before.relogin "
+     "sasl.kerberos.ticket.renew.jitter sasl.kerberos.ticket.renew.window.factor "
+     "sasl.login.refresh.buffer.seconds sasl.login.refresh.min.period.seconds "
+     "sasl.login.refresh.window.jitter sasl.login.retry.backoff.max.ms sasl.login.retry.backoff.ms "
      "sasl.oauthbearer.allow.unverified.audience sasl.oauthbearer.allow.unverified.issuer "
      "sasl.oauthbearer.assertion.algorithm sasl.oauthbearer.assertion.claim.aud "
      "sasl.oauthbearer.assertion.claim.exp.seconds sasl.oauthbearer.assertion.claim.iss "
      "sasl.oauthbearer.assertion.claim.jti.include sasl.oauthbearer.assertion.claim.nbf.seconds "
-     "sasl.oauthbearer.assertion.claim.sub sasl.oauthbearer.assertion.jwt.template.file "
-     "sasl.oauthbearer.assertion.private.key.passphrase "
+     "sasl.oauthbearer.assertion.claim.sub sasl.oauthbearer.assertion.private.key.passphrase "
      "sasl.oauthbearer.assertion.template.file sasl.oauthbearer.clock.skew.seconds "
      "sasl.oauthbearer.expected.audience sasl.oauthbearer.expected.issuer "
      "sasl.oauthbearer.jwks.endpoint.refresh.ms "
      "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms "
      "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms sasl.oauthbearer.jwks.endpoint.url "
-     "sasl.oauthbearer.method sasl.oauthbearer.scope.claim.name sasl.oauthbearer.sub.claim.name "
-     "send.buffer.bytes share.acknowledgement.mode share.acquire.mode socket.blocking.max.ms "
-     "socket.connection.setup.timeout.max.ms socket.max.fails socket.nagle.disable "
+     "sasl.oauthbearer.scope.claim.name sasl.oauthbearer.sub.claim.name send.buffer.bytes "
+     "share.acknowledgement.mode share.acquire.mode socket.connection.setup.timeout.max.ms "
+     "ssl.client.auth",
+     ignored, ""},
+    {"api.version.fallback.ms api.version.request api.version.request.timeout.ms "
+     "batch.num.messages broker.address.family broker.address.ttl broker.version.fallback "
+     "builtin.features client.software.name client.software.version consume.callback.max.messages "
+     "coordinator.query.interval.ms delivery.report.only.error enable.random.seed "
+     "enable.sparse.connections enabled_events fetch.error.backoff.ms fetch.queue.backoff.ms "
+     "internal.termination.signal log.connection.close log.queue log.thread.name log_level "
+     "message.copy.max.bytes offset.store.path offset.store.sync.interval.ms produce.offset.report "
+     "queue.buffering.backpressure.threshold queued.min.messages receive.message.max.bytes "
+     "reconnect.backoff.jitter.ms sasl.oauthbearer.assertion.jwt.template.file "
+     "sasl.oauthbearer.method socket.blocking.max.ms socket.max.fails socket.nagle.disable "
      "socket.receive.buffer.bytes socket.send.buffer.bytes ssl.ca.certificate.stores "
-     "ssl.client.auth statistics.interval.ms "
-     "topic.metadata.propagation.max.ms topic.metadata.refresh.fast.cnt "
+     "statistics.interval.ms topic.metadata.propagation.max.ms topic.metadata.refresh.fast.cnt "
      "topic.metadata.refresh.fast.interval.ms topic.metadata.refresh.sparse",
-     {Kind::ignored},
-     ""},
+     ignored, "", 0, "", librdkafka},
 };
 
 }  // namespace key_table

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 #include <vector>
 
 #include "client/network/address.h"
@@ -23,12 +24,16 @@ bool lists_word(std::string_view words, std::string_view word) {
   return false;
 }
 
-bool is_misspelling(std::string_view name, std::string_view key) {
-  constexpr std::size_t edits_max = 3;
-  if (name.size() > key.size() + edits_max || key.size() > name.size() + edits_max) return false;
-  // A short prefix, as in "db.client.id", marks a setting of another component.
-  if (name.ends_with("." + std::string(key))) return false;
-  return edit_distance(name, key) <= edits_max;
+bool is_supported(const SettingKey& key) {
+  return key.roles != 0 && key.type.kind != SettingType::Kind::unsupported;
+}
+
+// Outside ASCII are the spaces and invisible signs that come with text from a web page.
+std::string without_case_and_separators(std::string_view name) {
+  std::string letters = lower_case(name);
+  std::erase_if(letters,
+                [](unsigned char it) { return it == '.' || it == '_' || it == '-' || it >= 0x80; });
+  return letters;
 }
 
 // Paths and names are shown in errors, and ids are sent to the brokers.
@@ -60,19 +65,31 @@ const SettingKey* find_key(std::string_view name) {
   return nullptr;
 }
 
-bool is_misspelled_key(std::string_view name) {
-  if (find_key(name) != nullptr) return false;
-  for (const SettingKey& key : setting_keys())
-    if (key.spelling == SettingKey::Spelling::guarded)
-      for (const std::string& it : split_at(key.names, ' '))
-        if (is_misspelling(name, it)) return true;
-  return false;
+std::string misspelled_key(std::string_view name) {
+  if (find_key(name) != nullptr) return {};
+  const std::string letters = without_case_and_separators(name);
+  for (const SettingKey& key : setting_keys()) {
+    if (!is_supported(key)) continue;
+    for (const std::string& known : split_at(key.names, ' ')) {
+      const std::string own = without_case_and_separators(known);
+      if (std::abs(std::ssize(own) - std::ssize(letters)) <= 1 && edit_distance(letters, own) <= 1)
+        return known;
+    }
+  }
+  return {};
+}
+
+bool is_librdkafka_name(std::string_view name) {
+  const SettingKey& key = *find_key(name);
+  const bool is_alias = is_supported(key) && name != key.name() && lists_word(key.names, name);
+  return key.spelling == SettingKey::Spelling::librdkafka ||
+         (key.spelling == SettingKey::Spelling::plain && is_alias);
 }
 
 Error unknown_key(std::string_view name, ClientRole role) {
   std::vector<std::string> known;
   for (const SettingKey& key : setting_keys())
-    if (key.has(role) && key.type.kind != SettingType::Kind::unsupported)
+    if (key.has(role) && is_supported(key))
       for (std::string& it : split_at(key.names, ' ')) known.push_back(std::move(it));
   const std::vector<std::string_view> names(known.begin(), known.end());
   return invalid_argument("unknown setting " + quoted_value(name) + did_you_mean(name, names));
@@ -86,19 +103,17 @@ std::string to_string(const SettingType& type) {
 
 Result<void> check_setting(std::string_view name, std::string_view value) {
   const SettingKey* key = find_key(name);
-  // An empty value means the default, but must not turn encryption off.
-  if (key == nullptr || (value.empty() && name != "security.protocol")) return {};
+  if (key == nullptr || (value.empty() && key->type.may_be_empty)) return {};
   const SettingType& type = key->type;
   // Two settings may have run together, and the second may be a password.
   std::string shown(value.substr(0, value.find_first_of("=\r\n")));
   if (shown != value) shown += "...";
   switch (type.kind) {
     case SettingType::Kind::text:
+    case SettingType::Kind::ignored:
       if (!has_swallowed_password(name, value)) return {};
       return invalid_argument(std::string(name) +
                               " contains a password; put each setting on a line of its own");
-    case SettingType::Kind::ignored:
-      return {};
     case SettingType::Kind::addresses:
       if (const auto addresses = parse_bootstrap_servers(value); !addresses)
         return addresses.error();

@@ -29,14 +29,18 @@ struct SettingType {
   std::string_view description = {};  // default: made from the words or the range
   std::int64_t least = 0;
   std::int64_t most = INT32_MAX;
+  bool may_be_empty = true;  // which selects the default
 };
 
 // NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): rows may omit the last two columns
 struct SettingKey {
+  // With a name of librdkafka, a producer has to name its partitioner. So a name that programs for
+  // this client need too, such as sasl.username or debug, does not count as one.
   enum class Spelling {
-    plain,
-    guarded,    // a near miss is an error even in a property file
-    exclusive,  // outside a file, the other roles refuse it as unknown
+    plain,       // its aliases are librdkafka's
+    exclusive,   // outside a file, the other roles refuse it as unknown
+    librdkafka,  // all its names are librdkafka's
+    java,        // its aliases are Java's
   };
 
   // The name and its aliases, separated by blanks. An unsupported or ignored row lists many keys.
@@ -56,8 +60,11 @@ struct SettingKey {
 std::span<const SettingKey> setting_keys();
 // Finds the row of a name or an alias; nullptr if there is none.
 const SettingKey* find_key(std::string_view name);
-// Whether an unknown name is within three edits of a guarded one.
-bool is_misspelled_key(std::string_view name);
+// The supported key from which an unknown name differs only in case, separators and one letter;
+// empty if there is none.
+std::string misspelled_key(std::string_view name);
+// Whether the table marks a known name as librdkafka's.
+bool is_librdkafka_name(std::string_view name);
 // The error for an unknown key, with the nearest one that the role reads.
 Error unknown_key(std::string_view name, ClientRole role);
 // Describes the accepted values, such as "a number from 1 to 5"; empty for free text.

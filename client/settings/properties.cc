@@ -19,12 +19,9 @@ std::string_view without_indent(std::string_view text) {
   return text.substr(std::min(text.find_first_not_of(blanks), text.size()));
 }
 
-// Takes a line off the text; it ends with \n, \r or both.
 std::string_view take_line(std::string_view& text, int& line_number) {
-  const std::size_t end = std::min(text.find_first_of("\r\n"), text.size());
-  const std::string_view line = text.substr(0, end);
-  text.remove_prefix(end);
-  text.remove_prefix(text.starts_with("\r\n") ? 2 : std::min<std::size_t>(text.size(), 1));
+  const std::string_view line = text.substr(0, text.find('\n'));
+  text.remove_prefix(std::min(line.size() + 1, text.size()));
   ++line_number;
   return line;
 }
@@ -89,44 +86,47 @@ std::size_t end_of_name(std::string_view line) {
 }  // namespace
 
 Result<std::vector<Property>> parse_properties(std::string_view text) {
-  const std::string decoded = decode_text(text);
-  text = decoded;
-  if (text.find('\0') != std::string_view::npos)
-    return invalid_argument("the content is binary, not text in UTF-8, UTF-16 or Latin-1");
+  const std::string lines = plain_lines(text);
+  text = lines;
   std::vector<Property> properties;
-  std::map<std::size_t, std::string> parents{{0, ""}};  // by the least indentation of a child
   for (int line_number = 0; !text.empty();) {
-    const std::string_view indented = take_line(text, line_number);
-    std::string_view part = without_indent(indented);
-    const std::size_t indent = indented.size() - part.size();
+    std::string_view part = without_indent(take_line(text, line_number));
     const int first_line = line_number;
     if (part.empty() || part.front() == '#' || part.front() == '!') continue;
     std::string line;
-    std::vector<std::string> continuations;
+    std::vector<std::string> continued_keys;
     while (is_continued(part) && !text.empty()) {
       line.append(part.substr(0, part.size() - 1));
       part = without_indent(take_line(text, line_number));
-      continuations.emplace_back(part);
+      continued_keys.emplace_back(part.substr(0, end_of_name(part)));
     }
     line.append(part);
+    if (const Result<void> checked = check_utf8(line, first_line); !checked) return checked.error();
     const std::size_t name_end = end_of_name(line);
     std::string_view rest = without_indent(std::string_view(line).substr(name_end));
-    const bool has_separator = rest.starts_with('=') || rest.starts_with(':');
-    if (has_separator) rest = without_indent(rest.substr(1));
+    if (rest.starts_with('=') || rest.starts_with(':')) rest = without_indent(rest.substr(1));
     const std::optional<std::string> name = unescaped(std::string_view(line).substr(0, name_end));
     std::optional<std::string> value = unescaped(rest);
     if (!name.has_value() || !value.has_value())
-      return invalid_argument("line " + std::to_string(first_line) + ": '\\u' needs four digits");
+      return invalid_argument("line " + std::to_string(first_line) +
+                              R"(: '\u' needs four digits; write \\ for a real backslash)");
     value->erase(value->find_last_not_of(" \t\r\n\f") + 1);
-    parents.erase(parents.upper_bound(indent), parents.end());
-    const std::string& path = parents.rbegin()->second;
-    const bool opens_block = value->empty() || std::string_view("#|>").contains(value->front());
-    if (opens_block && line.substr(name_end).starts_with(':'))
-      parents[indent + 1] = path + *name + ".";
     properties.push_back(
-        {first_line, *name, std::move(*value), std::move(continuations), path, has_separator});
+        {first_line, *name, std::move(*value), std::move(continued_keys), rest.contains('\\')});
   }
   return properties;
+}
+
+Result<void> check_one_value_each(const std::vector<Property>& properties) {
+  std::map<std::string_view, const Property*> firsts;
+  for (const Property& property : properties) {
+    const Property& first = *firsts.emplace(property.name, &property).first->second;
+    if (first.value != property.value)
+      return invalid_argument("lines " + std::to_string(first.line) + " and " +
+                              std::to_string(property.line) +
+                              " give one key different values; keep only one of them");
+  }
+  return {};
 }
 
 }  // namespace fencepost::client

@@ -47,11 +47,11 @@ Result<std::string> provide_environment(const std::string& name, const std::stri
 
 Result<std::string> provide_property(std::string_view bytes, const std::string& path,
                                      const std::string& key) {
-  const Result<std::vector<Property>> properties = parse_properties(bytes);
-  if (!properties) return invalid_argument(quoted_value(path) + ", " + properties.error().text);
-  const auto last =
-      std::ranges::find(properties->rbegin(), properties->rend(), key, &Property::name);
-  if (last != properties->rend()) return last->value;
+  Result<std::vector<Property>> properties = parse_properties(bytes);
+  if (properties) std::erase_if(*properties, [&key](const Property& it) { return it.name != key; });
+  const Result<void> checked = properties ? check_one_value_each(*properties) : properties.error();
+  if (!checked) return invalid_argument(quoted_value(path) + ", " + checked.error().text);
+  if (!properties->empty()) return properties->front().value;
   return invalid_argument("the file " + quoted_value(path) + " has no key " + quoted_value(key));
 }
 
@@ -77,8 +77,11 @@ Result<std::string> provide(const Settings& settings, const std::string& name,
   if (settings.on_file) settings.on_file(path);
   Result<std::string> bytes = read_setting_file(path, "provider " + name);
   if (!bytes) return bytes;
-  if (is_directory) return std::string(trimmed(decode_text(*bytes)));
-  return provide_property(*bytes, path, key);
+  if (!is_directory) return provide_property(*bytes, path, key);
+  const std::string text = plain_lines(*bytes);
+  if (const Result<void> checked = check_utf8(text); !checked)
+    return invalid_argument(quoted_value(path) + ", " + checked.error().text);
+  return std::string(trimmed(text));
 }
 
 }  // namespace

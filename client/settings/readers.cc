@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "client/settings/sasl_settings.h"
-#include "client/settings/security_protocol.h"
 #include "client/settings/tls_files.h"
 #include "protocol/base/by_duration.h"
 #include "protocol/base/text.h"
@@ -76,7 +75,7 @@ ConnectionOptions read_connection(SettingReader& reader) {
     options.idle_max = milliseconds(std::min<std::int64_t>(*idle, INT32_MAX));
   options.enables_keepalive = reader.boolean("socket.keepalive.enable");
   options.checks_cluster_id = reader.boolean("metadata.cluster.check.enable");
-  if (read_security_protocol(reader).starts_with("sasl"))
+  if (reader.security_protocol().starts_with("sasl"))
     options.sasl = reader.take(read_sasl_settings(reader.settings()));
   return options;
 }
@@ -90,7 +89,7 @@ ClusterClientOptions read_cluster(SettingReader& reader) {
 }
 
 std::optional<TlsOptions> read_tls(SettingReader& reader) {
-  if (!read_security_protocol(reader).ends_with("ssl")) return std::nullopt;
+  if (!reader.security_protocol().ends_with("ssl")) return std::nullopt;
   const std::shared_ptr<TlsFiles> files = reader.take(TlsFiles::open(reader.settings()));
   if (reader.error()) return std::nullopt;
   const std::shared_ptr<const TlsFiles::Loaded> first = files->current().loaded;

@@ -25,7 +25,7 @@ Result<JaasEntry> read_jaas_entry(SettingReader& reader, Setting source) {
     if (source.value.empty()) return entry;
     const Result<std::string> bytes = read_setting_file(source.value, source.name);
     if (!bytes) return bytes.error();
-    entry = parse_jaas_file(decode_text(*bytes));
+    entry = parse_jaas_file(*bytes);
   }
   if (!entry) return invalid_argument(source.origin + source.name + ": " + entry.error().text);
   return entry;
@@ -89,6 +89,8 @@ Result<SaslOptions> read_sasl_settings(const Settings& settings) {
           "security.protocol SASL_PLAINTEXT needs sasl.mechanism: SCRAM-SHA-256, SCRAM-SHA-512, or "
           "PLAIN, which sends the password unencrypted"));
   }
+  sasl.refusal_hint = reader.backslash_hint(
+      {"sasl.username", "sasl.password", "sasl.jaas.config", "sasl.oauthbearer.client.secret"});
   if (reader.error()) return *reader.error();
   return sasl;
 }

@@ -2,11 +2,8 @@
 
 #include <algorithm>
 
-#include "client/settings/foreign_file.h"
-#include "client/settings/foreign_setting.h"
 #include "client/settings/properties.h"
 #include "client/settings/providers.h"
-#include "client/settings/security_protocol.h"
 #include "client/text/text_file.h"
 #include "protocol/base/text.h"
 
@@ -14,31 +11,33 @@ namespace fencepost::client {
 
 namespace {
 
-// The next line may have a secret, or turn TLS on. A JAAS entry, a command and the values of other
-// components can have lines that only look like a setting.
-bool has_swallowed_setting(const Property& property) {
-  const bool has_options =
-      property.name.ends_with("sasl.jaas.config") || property.name.ends_with(".command");
-  const bool is_ours = find_key(property.name) != nullptr;
-  return std::ranges::any_of(property.continuations, [=](std::string_view line) {
-    const std::string key(line.substr(0, line.find_first_of("=: \t")));
-    const std::string name = ForeignSetting({key, "", ""}).name;
-    const std::string_view rest = trimmed(line.substr(key.size()));
-    const bool has_equals = rest.starts_with('=');
-    const bool has_separator = has_equals || rest.starts_with(':');
-    if (!has_options && (has_equals || key == "export") &&
-        asks_for_security({key, std::string(trimmed(rest.substr(has_equals ? 1 : 0))), ""}))
-      return true;
-    if (key.find_first_of("._-") == std::string::npos) return false;
-    if (name == "security.protocol" || name.find("enable.auto.") != std::string::npos) return true;
-    if (has_options) return false;
-    // In a query, these are columns. A client's id that is lost does no harm.
-    if (!is_ours && name.ends_with(".id") &&
-        (name == "client.id" || !has_separator || line.substr(key.size()).starts_with(" =")))
-      return false;
-    return find_key(name) != nullptr || name.ends_with("security.protocol") ||
-           (is_ours && has_equals && key.find_first_of("/\"'") == std::string::npos);
-  });
+bool is_jaas_entry(const Property& property) {
+  return property.name.ends_with("sasl.jaas.config") && property.value.ends_with(';');
+}
+
+// A swallowed setting may have a secret, or turn TLS on. JAAS options have the names of settings.
+Result<void> check_line(const Property& property) {
+  if (const std::string key = misspelled_key(property.name); !key.empty())
+    return invalid_argument("unknown setting " + quoted_value(property.name) + "; did you mean " +
+                            key);
+  if (!is_jaas_entry(property) && std::ranges::any_of(property.continued_keys, find_key))
+    return invalid_argument(
+        "the backslash at its end makes the next setting a part of its value; remove it, write "
+        "\\\\ for a real one, or join the lines if they are one value");
+  return {};
+}
+
+// What a message may call a setting that needs security.protocol; empty if it needs none. The text
+// of an unknown line may be a secret.
+std::string security_request(const std::string& name, std::string_view value) {
+  const SettingKey* key = find_key(name);
+  if (key == nullptr) return "the unknown key";
+  for (const char* prefix : {"ssl.", "sasl.", "https.", "enable.ssl.", "enable.sasl.", "java."})
+    if (name.starts_with(prefix)) return name;
+  if (key->type.kind == SettingType::Kind::addresses)
+    for (const std::string prefix : {"SASL_SSL://", "SSL://", "SASL_PLAINTEXT://"})
+      if (upper_case(value).contains(prefix)) return "the address prefix " + prefix;
+  return {};
 }
 
 }  // namespace
@@ -66,37 +65,32 @@ Result<void> Settings::set(std::string_view assignment, ClientRole role) {
 }
 
 Result<void> Settings::read_properties(std::string_view text, const std::string& source) {
-  Result<std::vector<Property>> properties = parse_properties(text);
+  const Result<std::vector<Property>> properties = parse_properties(text);
   if (!properties) return invalid_argument(source + properties.error().text);
-  if (properties->empty()) return {};
-  if (const std::string format(foreign_format(*properties)); !format.empty())
-    return invalid_argument(
-        source + "line " + std::to_string(properties->front().line) + ": settings in " + format +
-        " would have no effect; use a properties file with Kafka's own keys, such as "
-        "bootstrap.servers=HOST:PORT, and security.protocol for TLS or SASL");
-  if (const Property* other = second_protocol(*properties))
-    return invalid_argument(source + "line " + std::to_string(other->line) +
-                            ": a second profile or client has another security.protocol; copy the "
-                            "settings of one of them to a properties file");
-  const SettingKey* addresses = find_key("bootstrap.servers");
-  std::string section;
-  for (Property& property : *properties) {
-    const Property* next = &property == &properties->back() ? nullptr : &property + 1;
-    if (property.name.starts_with('[')) section = property.name;
-    if (property.name == "export") property = without_first_word(property);
-    const std::string origin = source + "line " + std::to_string(property.line) + ": ";
-    if (is_misspelled_key(property.name))
-      return invalid_argument(origin + unknown_key(property.name, ClientRole::command).text);
-    if (has_swallowed_setting(property))
-      return invalid_argument(
-          origin +
-          "the backslash at its end makes the next setting a part of its value; remove it, write "
-          "\\\\ for a real one, or join the lines if they are one value");
-    const SettingKey* key = find_key(property.name);
-    if (key == nullptr) unknown_lines_.append_range(readings_of(property, next, section));
-    if (key == addresses) addresses_in_files_ += property.value + ",";
-    put(property.name, property.value, origin);
+  const auto origin_of = [&source](const Property& property) {
+    return source + "line " + std::to_string(property.line) + ": ";
+  };
+  for (const Property& property : *properties)
+    if (const Result<void> checked = check_line(property); !checked)
+      return invalid_argument(origin_of(property) + checked.error().text);
+  if (const Result<void> checked = check_one_value_each(*properties); !checked)
+    return invalid_argument(source + checked.error().text);
+  std::vector<std::string> unused;
+  for (const Property& property : *properties) {
+    const std::string request = security_request(property.name, property.value);
+    if (!request.empty() && security_request_.empty())
+      security_request_ = request + " in " + source + "line " + std::to_string(property.line);
+    if (find_key(property.name) == nullptr) {
+      unused.push_back(std::to_string(property.line));
+      continue;
+    }
+    put(property.name, property.value, origin_of(property));
+    by_name_[property.name].has_backslash =
+        property.has_escape || (!property.continued_keys.empty() && !is_jaas_entry(property));
   }
+  if (!unused.empty())
+    warnings_.push_back(source + (unused.size() == 1 ? "line " : "lines ") + join(unused, ", ") +
+                        ": unused, because the key is unknown");
   return {};
 }
 
@@ -185,6 +179,30 @@ bool SettingReader::boolean(std::string_view name) {
   return value.starts_with('t') || value == "1";
 }
 
+std::string SettingReader::security_protocol() {
+  if (settings_.find("security.protocol") != nullptr) return word("security.protocol");
+  std::string request = settings_.token_source ? "fetch_token" : settings_.security_request_;
+  for (const auto& [name, setting] : settings_.by_name_) {
+    const bool is_address = find_key(name) == find_key("bootstrap.servers");
+    if (request.empty() && !setting.value.empty())
+      request = security_request(name, is_address ? text({name}) : "");
+  }
+  if (!request.empty())
+    refuse(invalid_argument(
+        "security.protocol is not set, so the client would send plaintext in spite of " + request +
+        "; set it to SSL, SASL_SSL or SASL_PLAINTEXT, or to PLAINTEXT if that is intended"));
+  return word("security.protocol");
+}
+
+std::string SettingReader::backslash_hint(Names names) const {
+  for (const std::string_view name : names)
+    if (const Setting* setting = find_last({name}); setting != nullptr && setting->has_backslash)
+      return "; " + setting->origin + setting->name +
+             " has a backslash, which is an escape here and in Java, but not in kcat; write " +
+             (name == "sasl.jaas.config" ? R"(\\\\)" : R"(\\)") + " for a real one";
+  return {};
+}
+
 void SettingReader::require(std::string_view name) {
   if (text({name}).empty())
     fail(invalid_argument("the setting " + std::string(name) + " is required"));
@@ -206,6 +224,7 @@ void SettingReader::ignore(const Error& error) {
 }
 
 void SettingReader::check_unread_keys() {
+  warnings_.append_range(settings_.warnings_);
   std::vector<std::string> unread;
   for (const auto& [name, setting] : settings_.by_name_) {
     const SettingKey* key = find_key(name);

@@ -24,8 +24,9 @@ class TokenSource;
 struct Setting {
   std::string name;
   std::string value;
-  std::string origin;     // prefix for errors, such as "client.properties, line 3: "
-  std::size_t order = 0;  // higher for a later setting; 0 if it is not set
+  std::string origin;          // prefix for errors, such as "client.properties, line 3: "
+  std::size_t order = 0;       // higher for a later setting; 0 if it is not set
+  bool has_backslash = false;  // in a file, where it is an escape
 };
 
 class Settings {
@@ -42,13 +43,9 @@ class Settings {
   void put(const std::string& name, std::string value, std::string origin = {});
   // Returns nullptr if the key was never set.
   [[nodiscard]] const Setting* find(std::string_view name) const;
-  // Includes the unknown keys of a file.
   [[nodiscard]] const auto& by_name() const { return by_name_; }
-  // Every line of a file with an unknown key, also if a later line replaces it, as in another
-  // profile. In YAML, the name begins with those of its parents.
-  [[nodiscard]] const std::vector<Setting>& unknown_lines() const { return unknown_lines_; }
-  // Every value of bootstrap.servers in a file, also if another one has replaced it.
-  [[nodiscard]] const std::string& addresses_in_files() const { return addresses_in_files_; }
+  // For each file with unknown keys, the numbers of those lines.
+  [[nodiscard]] const std::vector<std::string>& warnings() const { return warnings_; }
 
   std::shared_ptr<TokenSource> token_source;  // if set, it replaces the one that the keys name
   // If set, it is called before a store, a CA folder or a provider's file is read.
@@ -57,8 +54,8 @@ class Settings {
  private:
   friend class SettingReader;
   std::map<std::string, Setting, std::less<>> by_name_;
-  std::vector<Setting> unknown_lines_;
-  std::string addresses_in_files_;
+  std::vector<std::string> warnings_;
+  std::string security_request_;  // names the first line that needs security.protocol
   std::size_t count_ = 0;
 };
 
@@ -92,6 +89,12 @@ class SettingReader {
     return value.has_value();
   }
 
+  // In lower case. Fails if it is not set, although a setting is for TLS or SASL, or a file has a
+  // line with an unknown key.
+  std::string security_protocol();
+  // What to append to an error if a file has a backslash in one of these secrets; else empty.
+  [[nodiscard]] std::string backslash_hint(Names names) const;
+
   // Fails if the key has no value.
   void require(std::string_view name);
   // Fails with "NAME has to be EXPECTED, not VALUE".
@@ -101,8 +104,8 @@ class SettingReader {
   void decline(const Error& error);
   // For a setting that no role fails on.
   void ignore(const Error& error);
-  // Declines the unsupported settings. Warns of those that no role reads, and for a Processor
-  // of all that it does not read.
+  // Declines the unsupported settings. Warns of unknown keys, of those that no role reads, and for
+  // a Processor of all that it does not read.
   void check_unread_keys();
 
   // Unwraps a result, or records its error and returns an empty value.

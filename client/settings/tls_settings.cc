@@ -157,7 +157,7 @@ Result<TlsSettings> read_tls_settings(const Settings& settings) {
   context.certificate_chain = std::move(identity.certificate_chain);
   context.private_key = std::move(identity.private_key);
   if (const Setting lists = store_setting(reader, {"ssl.crl.location"}); !lists.value.empty()) {
-    context.revocation_lists = decode_text(reader.take(store_bytes(lists)));
+    context.revocation_lists = plain_lines(reader.take(store_bytes(lists)));
     if (context.revocation_lists.empty()) reader.fail(store_error(lists, "is empty"));
   }
   context.cipher_suites = reader.text({"ssl.cipher.suites"});
@@ -169,8 +169,11 @@ Result<TlsSettings> read_tls_settings(const Settings& settings) {
   context.verifies_server = reader.boolean("enable.ssl.certificate.verification");
   const Setting identification = reader.last_of({"ssl.endpoint.identification.algorithm"});
   tls.verifies_host = identification.order == 0 || upper_case(identification.value) == "HTTPS";
-  if (reader.error()) return *reader.error();
-  return tls;
+  if (!reader.error()) return tls;
+  return Error{
+      reader.error()->kind,
+      reader.error()->text + reader.backslash_hint({"ssl.truststore.password",
+                                                    "ssl.keystore.password", "ssl.key.password"})};
 }
 
 }  // namespace fencepost::client

@@ -9,52 +9,6 @@
 
 namespace fencepost::client {
 
-namespace {
-
-std::string from_utf16(std::string_view bytes, bool is_big_endian) {
-  const auto unit_at = [&](std::size_t at) -> std::uint32_t {
-    if (at + 1 >= bytes.size()) return 0xfffd;
-    const std::uint32_t first = static_cast<std::uint8_t>(bytes[at]);
-    const std::uint32_t second = static_cast<std::uint8_t>(bytes[at + 1]);
-    return is_big_endian ? first << 8 | second : second << 8 | first;
-  };
-  std::string text;
-  for (std::size_t at = 0; at < bytes.size(); at += 2) {
-    std::uint32_t code = unit_at(at);
-    if ((code & 0xfc00) == 0xd800 && (unit_at(at + 2) & 0xfc00) == 0xdc00) {
-      at += 2;
-      code = 0x10000 + ((code - 0xd800) << 10) + (unit_at(at) - 0xdc00);
-    } else if ((code & 0xf800) == 0xd800) {
-      code = 0xfffd;
-    }
-    append_utf8(text, code);
-  }
-  return text;
-}
-
-std::string decode_lines(std::string_view bytes) {
-  constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
-  std::string text;
-  while (!bytes.empty()) {
-    std::string_view line = bytes.substr(0, bytes.find_first_of("\r\n"));
-    bytes.remove_prefix(line.size());
-    // Concatenated files have marks in the middle.
-    while (line.starts_with(byte_order_mark)) line.remove_prefix(byte_order_mark.size());
-    if (utf8_size(line) == line.size()) {
-      text += line;
-    } else {
-      for (const char letter : line) append_utf8(text, static_cast<std::uint8_t>(letter));
-    }
-    if (bytes.empty()) break;
-    if (bytes.starts_with("\r\r\n")) bytes.remove_prefix(1);  // converted to CRLF twice
-    bytes.remove_prefix(bytes.starts_with("\r\n") ? 2 : 1);
-    text += '\n';
-  }
-  return text;
-}
-
-}  // namespace
-
 Result<std::string> read_setting_file(const std::string& path, std::string_view setting) {
   std::ifstream file(path, std::ios::binary);
   std::string bytes;
@@ -72,13 +26,29 @@ Result<std::string> read_setting_file(const std::string& path, std::string_view 
   return bytes;
 }
 
-std::string decode_text(std::string_view bytes) {
-  if (bytes.size() < 2) return decode_lines(bytes);
-  if (bytes.starts_with("\xfe\xff") || bytes[0] == '\0')
-    return decode_lines(from_utf16(bytes, true));
-  if (bytes.starts_with("\xff\xfe") || bytes[1] == '\0')
-    return decode_lines(from_utf16(bytes, false));
-  return decode_lines(bytes);
+std::string plain_lines(std::string_view bytes) {
+  constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
+  std::string text;
+  while (!bytes.empty()) {
+    std::string_view line = bytes.substr(0, bytes.find_first_of("\r\n"));
+    bytes.remove_prefix(line.size());
+    // Concatenated files have marks in the middle.
+    while (line.starts_with(byte_order_mark)) line.remove_prefix(byte_order_mark.size());
+    text += line;
+    if (bytes.empty()) break;
+    if (bytes.starts_with("\r\r\n")) bytes.remove_prefix(1);  // converted to CRLF twice
+    bytes.remove_prefix(bytes.starts_with("\r\n") ? 2 : 1);
+    text += '\n';
+  }
+  return text;
+}
+
+Result<void> check_utf8(std::string_view text, int first_line) {
+  const std::size_t end = std::min(utf8_size(text), text.find('\0'));
+  if (end == text.size()) return {};
+  const auto line = first_line + std::ranges::count(text.substr(0, end), '\n');
+  return invalid_argument("line " + std::to_string(line) +
+                          " is not text in UTF-8; save the file as UTF-8");
 }
 
 void append_utf8(std::string& out, std::uint32_t code) {

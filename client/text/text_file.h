@@ -1,4 +1,4 @@
-// Reads the files that settings name, and decodes text in the encodings that editors save.
+// Reads the files that settings name, and checks that text is UTF-8.
 #pragma once
 
 #include <cstddef>
@@ -16,9 +16,11 @@ constexpr std::size_t setting_bytes_max = std::size_t{16} << 20;
 // setting_bytes_max.
 Result<std::string> read_setting_file(const std::string& path, std::string_view setting);
 
-// Converts text to UTF-8 with '\n' line ends and no byte order marks. UTF-16 is recognised by its
-// first two bytes. Any other line that is not valid UTF-8 is read as Latin-1.
-std::string decode_text(std::string_view bytes);
+// The same bytes with '\n' line ends, and without UTF-8's byte order marks.
+std::string plain_lines(std::string_view bytes);
+// Error invalid_argument names the first line that is not UTF-8, or has a zero byte as in UTF-16.
+// A format that has comments checks only the rest.
+Result<void> check_utf8(std::string_view text, int first_line = 1);
 
 void append_utf8(std::string& out, std::uint32_t code);
 

@@ -69,6 +69,10 @@ void read_stage_settings(const ProcessorOptions& options, client::SettingReader&
 
 void read_step_settings(const ProcessorOptions& options, client::SettingReader& reader,
                         PartitionTaskOptions& task) {
+  if (reader.word("partitioner") != "murmur2_random")
+    reader.reject(
+        "partitioner",
+        "murmur2_random for a Processor (set a record's partition to place it otherwise)");
   task.on_bad_record = options.on_bad_record;
   task.dead_letters = options.dead_letters;
   task.event_time = options.event_time;

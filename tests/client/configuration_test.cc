@@ -62,7 +62,7 @@ TEST_CASE("A property file is read as java.util.Properties reads it", "[client]"
   CHECK(value("client.id=a\\\\\n!") == "a\\");
   CHECK(value("client.id=a\\\r\n   #b\\\n") == "a#b");
   CHECK(Configuration().read_properties("\nclient.id=\\u12").error().text ==
-        "line 2: '\\u' needs four digits");
+        R"(line 2: '\u' needs four digits; write \\ for a real backslash)");
 }
 
 TEST_CASE("Certificates can stand in a property file with any white space", "[client][tls]") {
@@ -191,7 +191,7 @@ TEST_CASE("Certificates that are not in PEM form are refused by their key and fi
   REQUIRE(configuration.set("ssl.truststore.location=/dev/null").ok());
   CHECK(configuration.tls().error().text ==
         "ssl.truststore.location: the file '/dev/null' is not in PEM form, and not JKS, PKCS12 or "
-        "DER");
+        "DER; save PEM as UTF-8");
   REQUIRE(configuration.set("ssl.ca.pem=secret").ok());
   const std::string text = configuration.tls().error().text;
   CHECK(text.find("ssl.ca.pem is not in PEM form") == 0);

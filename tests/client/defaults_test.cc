@@ -240,26 +240,20 @@ TEST_CASE_METHOD(DefaultScene, "A session starts by_duration too", "[defaults]")
   });
 }
 
-TEST_CASE("Another spelling of enable.auto.commit does not leave it on", "[defaults]") {
-  const std::string name =
-      GENERATE("enable.auto.comit", "enable_auto_commit", "EnableAutoCommit", "auto_commit_enable",
-               "enable_auto_offset_store", "spring.kafka.consumer.enable-auto-commit",
-               "mp.messaging.incoming.orders.enable.auto.commit", "properties.enable.auto.commit",
-               "%prod.mp.messaging.incoming.a.enable.auto.commit", "APP_ENABLE_AUTO_COMMIT",
-               "kafka.consumer.auto-commit");
-  ClientOptions options{{"bootstrap.servers=a:1", "group.id=g"}};
+TEST_CASE("A line that does not turn auto-commit off is refused or listed", "[defaults]") {
+  ClientOptions options{{"bootstrap.servers=a:1", "group.id=g", "security.protocol=PLAINTEXT"}};
   options.settings_file =
       std::filesystem::temp_directory_path() / ("fencepost-spelling-" + std::to_string(getpid()));
-  std::ofstream(options.settings_file) << name << "=False\n";
-  CHECK_THAT(resolve_settings(options, ClientRole::consumer).failure.value().detail,
-             Catch::Contains(name + "' has no effect"));
-  CHECK_FALSE(resolve_settings(options, ClientRole::session).failure);
-  options.settings.emplace_back("enable.auto.commit=false");
-  CHECK_FALSE(resolve_settings(options, ClientRole::consumer).failure);
-  options.settings.pop_back();
-  std::ofstream(options.settings_file)
-      << "db.enableAutoCommit=false\nKAFKA_ENABLE_AUTO_COMMIT=\"true\"\n";
-  CHECK_FALSE(resolve_settings(options, ClientRole::consumer).failure);
+  const auto with_line = [&options](const std::string& line) {
+    std::ofstream(options.settings_file) << line << "\n";
+    return resolve_settings(options, ClientRole::consumer);
+  };
+  CHECK_THAT(with_line("EnableAutoCommit=false").failure.value().detail,
+             Catch::EndsWith("did you mean enable.auto.commit"));
+  CHECK_THAT(with_line("enable.auto.commit=").failure.value().detail,
+             Catch::EndsWith("enable.auto.commit has to be true or false, not ''"));
+  CHECK(with_line("spring.kafka.consumer.enable-auto-commit=false").warnings ==
+        Strings{options.settings_file + ", line 1: unused, because the key is unknown"});
   std::filesystem::remove(options.settings_file);
 }
 

@@ -76,10 +76,13 @@ void released_loop(const Deployment& deployment, Instance& instance) {
 Deployment draw_deployment(simulation::ServiceTest& test, bool assigns, const Words& further) {
   simulation::Dice dice(test.seed, "settings");
   Deployment it{.assigns = assigns, .is_static = !assigns && dice.one_in(3)};
-  Words choices{"max.poll.records=20",    "max.partition.fetch.bytes=2000",
-                "fetch.max.wait.ms=1500", "linger.ms=100",
-                "batch.size=500",         "compression.type=lz4",
-                "max.in.flight=1"};
+  Words choices{"max.poll.records=20",
+                "max.partition.fetch.bytes=2000",
+                "fetch.max.wait.ms=1500",
+                "linger.ms=100",
+                "batch.size=500",
+                "compression.type=lz4",
+                "max.in.flight.requests.per.connection=1"};
   choices.insert(choices.end(), further.begin(), further.end());
   for (const std::string& setting : choices)
     if (dice.one_in(3)) it.settings.push_back(setting);

@@ -14,7 +14,7 @@ namespace fencepost::client {
 TEST_CASE_METHOD(Scene, "Records that wait for metadata keep their order, and fill the buffer",
                  "[porting]") {
   play([&] {
-    Producer producer(options({"queue.buffering.max.messages=2"}));
+    Producer producer(options({"queue.buffering.max.messages=2", "partitioner=consistent_random"}));
     std::vector<std::int64_t> offsets;
     const auto note = [&](const DeliveryReport& it) { offsets.push_back(it.offset); };
     must(producer.try_send({"one", "k", "a"}, note));
@@ -76,6 +76,28 @@ TEST_CASE("Each name in the settings selects its partitioner", "[porting]") {
   CHECK(named("fnv1a_random") == Partitioner::fnv1a_random);
   CHECK(named("fnv1a") == Partitioner::fnv1a);
   CHECK(named("random") == Partitioner::random);
+}
+
+TEST_CASE_METHOD(Scene, "With librdkafka's names, a key is placed only by a named partitioner",
+                 "[porting]") {
+  const std::string setting = GENERATE("request.required.acks=-1", "queue.buffering.max.messages=9",
+                                       "statistics.interval.ms=0", "partitioner=");
+  play([&] {
+    Producer ported(options({setting}));
+    for (const Status& refused :
+         {ported.send("one", "k", "lost").wait(), ported.try_send({"one", "k", "lost"}, {})}) {
+      CHECK(refused.next == NextStep::fix);
+      CHECK_THAT(refused.text, Catch::Contains(setting.substr(0, setting.find('='))) &&
+                                   Catch::Contains("partitioner: consistent_random"));
+    }
+    must(ported.send("one", {}, "no key").wait());
+    must(ported.send({.topic = "one", .key = "k", .value = "placed", .partition = 0}).wait());
+    must(Producer(options({setting, "partitioner=consistent_random"}))
+             .send("one", "k", "named")
+             .wait());
+    must(Producer(options({"acks=all", "compression.level=1"})).send("one", "k", "ours").wait());
+    CHECK(read_one() == Strings{"no key", "placed", "named", "ours"});
+  });
 }
 
 TEST_CASE_METHOD(Scene, "One error names all refused keys, and one warning all ignored ones",

@@ -15,7 +15,8 @@ constexpr const char* introduction = R"(# Client settings
 <!-- Generated from settings/key_table.cc; see CONTRIBUTING.md. -->
 
 Settings have the names of Java's client and of librdkafka. Of the names in one row, the one set last wins.
-[REFERENCE.md](REFERENCE.md) describes property files, key stores and OAuth.
+With one of librdkafka's names that are in *`italics`*, a producer or session [needs `partitioner`](LIBRDKAFKA.md) for records with a key.
+[REFERENCE.md](REFERENCE.md) describes settings files, key stores and OAuth.
 
 | Role | Who | An [unsupported](#unsupported) setting | Any other Kafka setting that the role does not use |
 |---|---|---|---|
@@ -50,6 +51,13 @@ address of a name is tried. No role reads these settings:
 
 std::string as_code(std::string_view words) {
   return words.empty() ? "" : "`" + join(split_at(words, ' '), "`, `") + "`";
+}
+
+std::string names_of(const SettingKey& key) {
+  std::vector<std::string> names = split_at(key.names, ' ');
+  for (std::string& name : names)
+    name = is_librdkafka_name(name) ? "*" + as_code(name) + "*" : as_code(name);
+  return join(names, ", ");
 }
 
 std::string defaults_of(const SettingKey& key) {
@@ -89,9 +97,9 @@ int main() {
     if (headings_by_first_key.contains(key.name()))
       std::cout << "\n## " << headings_by_first_key.at(key.name())
                 << "\n\n| Setting | Values | Default | Roles | Notes |\n|---|---|---|---|---|\n";
-    const std::string names = as_code(key.names);
+    const std::string names = names_of(key);
     if (key.type.kind == SettingType::Kind::ignored)
-      ignored += names + "\n";
+      ignored += "* " + names + "\n";
     else if (key.type.kind == SettingType::Kind::unsupported)
       unsupported += row_of({names, as_code(key.type.words), roles_of(key), key.meaning});
     else

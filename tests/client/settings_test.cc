@@ -1,6 +1,6 @@
 // Encodings, JAAS, providers and the table of keys. tests/interop/client_files.py covers the
 // stores.
-#include <array>
+#include <map>
 
 #include "client/producer/transactional_producer.h"
 #include "client/settings/configuration.h"
@@ -23,21 +23,32 @@ Configuration configured_by(std::string_view text) {
   return configuration;
 }
 
-// A YAML file is read only if it has one of our keys.
-Configuration with_client_id(const std::string& text) {
-  return configured_by(text + "\nclient.id=a");
+// Empty if the file is accepted.
+std::string refusal_of(std::string_view text) {
+  Configuration configuration;
+  if (const Result<void> read = configuration.read_properties(text); !read)
+    return read.error().text;
+  const Result<ConnectionOptions> connection = configuration.connection();
+  return connection ? "" : connection.error().text;
 }
 
 }  // namespace
 
-TEST_CASE("Text is decoded from every encoding and line end that editors save", "[settings]") {
+TEST_CASE("Line ends and byte order marks do not change a text", "[settings]") {
+  CHECK(plain_lines("\xef\xbb\xbfx\ry\r\nz\r\r\n\xef\xbb\xbfü") == "x\ny\nz\nü");
+}
+
+TEST_CASE("A file has to be UTF-8, except in its comments", "[settings]") {
   using namespace std::string_view_literals;
-  CHECK(decode_text("\xef\xbb\xbfx\ry\r\nz\r\r\n") == "x\ny\nz\n");
-  CHECK(decode_text("gr\xfcn\ngrün") == "grün\ngrün");
-  CHECK(decode_text("\xff\xfex\0\x3d\xd8\x00\xde"sv) == "x\U0001f600");
-  CHECK(decode_text("\xfe\xff\0x\0\r\0\n"sv) == "x\n");
-  CHECK(decode_text("x\0y\0"sv) == "xy");
-  CHECK_FALSE(Configuration().read_properties("\xfe\xed\xfe\xed\0\0\0\2"sv).ok());
+  CHECK(configured_by("# gr\xfcn\n ! \xff\nclient.id=grün").connection()->client_id == "grün");
+  for (const std::string_view text :
+       {"#\nclient.id=gr\xfcn"sv, "#\nclient.id=a\\\n#\xfc"sv, "#\0\n\0a\0=\0b\0"sv})
+    CHECK(refusal_of(text) == "line 2 is not text in UTF-8; save the file as UTF-8");
+  CHECK_THAT(refusal_of("\xff\xfe#\0"sv), Catch::StartsWith("line 1 is not text in UTF-8"));
+  CHECK(parse_jaas_file("/* \xfc */ KafkaClient { M required a=ü; };")->option("a") == "ü");
+  for (const std::string_view text :
+       {"KafkaClient { M required a=\xfc; };"sv, "\xff\xfeK\0 \0{\0a\0=\0b\0;\0"sv})
+    CHECK_THAT(parse_jaas_file(text).error().text, Catch::EndsWith("save it as UTF-8"));
 }
 
 TEST_CASE("JAAS has Java's comments and escapes", "[settings]") {
@@ -47,6 +58,7 @@ TEST_CASE("JAAS has Java's comments and escapes", "[settings]") {
   CHECK(entry.options == std::map<std::string, std::string>{{"b", "\tA\\//"}, {"d", "http://x"}});
   CHECK(parse_jaas("M required password=\"secret;").error().text ==
         "a quoted value has no closing quote");
+  CHECK(parse_jaas("M required\u00a0a=1;").error().text.starts_with("a space is non-breaking"));
   CHECK(parse_jaas_file("Client { M required a=1; }; KafkaClient{M required a=2;};")->option("a") ==
         "2");
   CHECK(parse_jaas_file("Client { M required; };").error().text ==
@@ -82,9 +94,60 @@ TEST_CASE("A command ignores Kafka's keys of other roles, and refuses our own", 
     CHECK_FALSE(configuration.set(setting).ok());
 }
 
-TEST_CASE("A file may hold near misses that Kafka's tools ignore", "[settings]") {
-  const std::string file = "security.protocol=SSL\nssl.enabled.protocol=TLSv1\ndb.client.id=a";
-  CHECK(configured_by(file).connection()->client_id == "fencepost");
+TEST_CASE("A key is misspelt if it differs from ours in case, separators or one letter",
+          "[settings]") {
+  for (const auto& [name, key] :
+       std::map<std::string, std::string>{{"SECURITY_PROTOCOL", "security.protocol"},
+                                          {"bootstrap-servers", "bootstrap.servers"},
+                                          {"enableAutoCommit", "enable.auto.commit"},
+                                          {"isolation.levels", "isolation.level"},
+                                          {"sasl.pasword", "sasl.password"},
+                                          {"linger.mz", "linger.ms"},
+                                          {"gorup.id", "group.id"},
+                                          {"Compression_Codek", "compression.codec"},
+                                          {"\u00a0\u00a0acks", "acks"}})
+    CHECK_THAT(refusal_of("security.protocol=PLAINTEXT\n" + name + "=1"),
+               Catch::StartsWith("line 2: unknown setting") && Catch::EndsWith("you mean " + key));
+}
+
+TEST_CASE("Any other unknown key is listed by its line", "[settings]") {
+  const Configuration configuration = configured_by(
+      "cache.size=1\nmail.username=a\nsecurity.protocol=PLAINTEXT\nsql.password=b\n"
+      "db.client.id=c\nlog.level=INFO\ns3cret\n");
+  CHECK(configuration.connection()->client_id == "fencepost");
+  CHECK(configuration.settings().warnings() ==
+        std::vector<std::string>{"lines 1, 2, 4, 5, 6, 7: unused, because the key is unknown"});
+  CHECK(configured_by("acks=all\nlog_level=3").settings().warnings().empty());
+}
+
+TEST_CASE("A key with two values is refused with both lines, and without their text",
+          "[settings]") {
+  for (const std::string key : {"sasl.password", "security.protocol", "s3cret"})
+    CHECK(refusal_of("[staging]\n" + key + "=a\n[production]\n" + key + " : b") ==
+          "lines 2 and 4 give one key different values; keep only one of them");
+  Configuration configuration = configured_by("client.id=a\nclient.id = a ");
+  REQUIRE(configuration.set("client.id=b").ok());
+  CHECK(configuration.connection()->client_id == "b");
+}
+
+TEST_CASE("An empty value is refused for every switch", "[settings]") {
+  REQUIRE(setenv("FENCEPOST_TEST_EMPTY", "", 1) == 0);
+  int switches = 0;
+  for (const SettingKey& key : setting_keys()) {
+    if (to_string(key.type) != "true or false") continue;
+    ++switches;
+    for (const char* value : {"", "${env:FENCEPOST_TEST_EMPTY}"}) {
+      CAPTURE(key.name(), value);
+      Settings settings;
+      settings.put("config.providers", "env");
+      settings.put("config.providers.env.class", "a.EnvVarConfigProvider");
+      settings.put(std::string(key.name()), value);
+      SettingReader reader(settings, ClientRole::session);
+      reader.boolean(key.name());
+      CHECK_THAT(reader.error().value().text, Catch::EndsWith("true or false, not ''"));
+    }
+  }
+  CHECK(switches > 0);
 }
 
 TEST_CASE("A wrong or empty security protocol never falls back to plaintext", "[settings]") {
@@ -94,224 +157,41 @@ TEST_CASE("A wrong or empty security protocol never falls back to plaintext", "[
   }
 }
 
-namespace {
-
-constexpr std::array requests_for_security{
-    "ssl.ca.location=a",
-    "ssl.truststore.password=s3cret",
-    "ssl.protocol=TLS",
-    "enable.ssl.certificate.verification=true",
-    "sasl.mechanisms=PLAIN",
-    "sasl.password=s3cret",
-    "sasl.jaas.config=s3cret",
-    "java.security.auth.login.config=a",
-    "https.ca.pem=a",
-    "SECURITY_PROTOCOL=SSL",
-    "producer.security.protocol=SSL",
-    "ssl_cafile=a",
-    "camel.component.kafka.securityProtocol=SSL",
-    "CONNECT_SSL_TRUSTSTORE_LOCATION=a",
-    "spring.kafka.ssl.trust-store-location=a",
-    "spring.kafka.consumer.properties.sasl.mechanism=PLAIN",
-    "camel.component.kafka.sasl-jaas-config=s3cret",
-    "mp.messaging.connector.smallrye-kafka.sasl.jaas.config=s3cret",
-    "consumer.override.sasl.jaas.config=s3cret",
-    "MAIL_KAFKA_SECURITY_PROTOCOL=SSL",
-    "mail.consumer.security.protocol=SSL",
-    "mp.messaging.incoming.a.sasl.mechanism=PLAIN",
-    "app.kafka.consumer.ssl.truststore.location=a",
-    "KAFKA_TLS_ENABLED=true",
-    "spring.kafka.properties[security.protocol]=SASL_SSL",
-    "KAFKA_PROTOCOL=SASL_SSL",
-    "kafka.useSsl=true",
-    "tls.ca.file=a",
-    "USE_SSL=true",
-    "KAFKA_DISABLE_TLS=false",
-    "schema.history.internal.producer.ssl.truststore.location=a",
-    "KAFKA_URL=kafka+ssl://a:1",
-    "KAFKA_BROKER=a KAFKA_SECURITY_PROTOCOL=SSL",
-    "BOOTSTRAP_SERVERS=SASL_SSL://a:1",
-    "KAFKA_SECURITY_ENABLED=true",
-    "KAFKA_SECURITY_PROTOCOL_CONFIG=SASL_SSL",
-    "KAFKA_API_SECRET=s3cret",
-    "KAFKA_PASSWORD=s3cret",
-    "KAFKA_AUTH_TYPE=iam",
-    "KAFKA_CA_CERT=a",
-    "spring.kafka.jaas.enabled=true",
-    "REDPANDA_SASL_USERNAME=a",
-    "registry.kafka.common.ssl.truststore.location=a",
-    "CLUSTER_API_SECRET=s3cret",
-    "KAFKA_PWD=s3cret",
-    "KAFKA_PRODUCER_PASSWORD=s3cret",
-    "KAFKA_CLIENT_TRUSTSTORE_LOCATION=a",
-    "KAFKA_MTLS_ENABLED=true",
-    "kafka.authentication.type=scram-sha-512",
-    "database.history.producer.ssl.truststore.location=a",
-    "KAFKA_APIKEY=s3cret",
-    "KAFKA_OAUTH_CLIENT_SECRET=s3cret",
-    "KAFKA_HOST=SASL_SSL://a:1",
-    "mysql.history.producer.sasl.mechanism=PLAIN",
-    "dst.sasl.password=s3cret",
-    "KAFKA_CONFIG={\"id\":\"${A:b}\",\"ssl\":true}",
-    "APP={kafka: {sasl: {password: 'a,s3cret:b'}}}",
-    "CLIENT={\"brokers\":[\"a:1\",\"b:1\"],\"ssl\":true}",
-    "KAFKA_SSL=1",
-};
-
-}  // namespace
-
-TEST_CASE("A setting for TLS or SASL needs security.protocol, and is named", "[settings]") {
-  for (const std::string setting : requests_for_security) {
-    const std::string name = setting.substr(0, setting.find('='));
-    const std::string text = configured_by(setting).connection().error().text;
-    CAPTURE(setting, text);
-    CHECK(text.find("in spite of " + name + ";") != std::string::npos);
-    CHECK(text.find("s3cret") == std::string::npos);
-    CHECK(configured_by(setting).tls().error().text == text);
-    CHECK(configured_by(setting + "\nsecurity.protocol=PLAINTEXT").connection().ok());
-    CHECK(configured_by(name + "=").connection().ok());
-    CHECK(configured_by("export " + setting + "\nexport A=b").connection().error().text == text);
-  }
-  for (const char* prefix : {"SSL", "sasl_ssl", "SASL_PLAINTEXT"})
-    CHECK_FALSE(
-        configured_by("bootstrap.servers=a:1," + std::string(prefix) + "://b:1").tls().ok());
-}
-
-TEST_CASE("A setting that turns security off, or is not for Kafka, is no request", "[settings]") {
-  for (const char* harmless :
-       {"bootstrap.servers=PLAINTEXT://ssl:1",
-        "-Djava.security.auth.login.config=a",
-        "schema.registry.ssl.truststore.location=a",
-        "server.ssl.key-store=a",
-        "kafka.ssl.enabled=false",
-        "sasl.enable=false",
-        "mail.securityProtocol=TLS",
-        "KAFKA_SSL=false # local\nKAFKA_SASL=none",
-        "KAFKA_ENABLE_SASL=false",
-        "SSL_CERT_FILE=a",
-        "KAFKA_TLS_ENABLED=false\nKAFKA_TLS_SKIP_VERIFY=false",
-        "KAFKA_DISABLE_TLS=true",
-        "spring.kafka.security.protocol=PLAINTEXT\nspring.kafka.properties.sasl.mechanism=PLAIN",
-        "APP_KAFKA_SSL_ENABLED=0",
-        "KAFKA_USE_TLS=no",
-        "KAFKA_SASL_MECHANISM=none",
-        "export KAFKA_SECURITY_PROTOCOL=\"PLAINTEXT\"",
-        "spring.kafka.properties.schema.registry.ssl.truststore.location=a",
-        "spring.ldap.base-environment.java.naming.security.protocol=ssl",
-        "java.naming.security.protocol=ssl",
-        "KAFKA_SASL_USERNAME=\"\"",
-        "KAFKA_TLS_INSECURE_SKIP_VERIFY=false",
-        "KAFKA_AUTH_ENABLED=false\nKAFKA_USERNAME=a",
-        "kafka.security.enabled=false\nkafka.ssl.truststore.location=a",
-        "KAFKA_UI_PASSWORD=a",
-        "KAFKA_AUTH_TOPIC=a\nkafka.topic.ssl-expiry=b",
-        "KAFKA_TLS_MODE=disable\nKAFKA_SASL=false\t# local",
-        "kafka:\n  sasl: null",
-        "kafka = {\n  \"ssl\": false,\n}",
-        "app: {kafka: {brokers: [a:1], ssl: false}, database: {ssl: true}}",
-        "kafka.topic=${TOPIC_FOR_SSL:a}",
-        "kafka:\n  ssl: {enabled: false, ca: a}",
-        "postgres:\n  ssl_mode: require",
-        "[database]\nssl=true\n[smtp]\nuse_tls=true",
-        "server:\n  ssl_certfile: a",
-        "config.providers.vault.param.ssl.verify=true",
-        "admin.listeners.https.ssl.keystore.location=a\nconnect.cassandra.ssl.enabled=true",
-        "kafka.auth.events.topic.name=a",
-        "args:\n  - --tls.enabled=false",
-        "[kafka]\nbrokers=a:1\n[mysql]\nssl_ca=a\npassword=a",
-        "MQTT_BROKERS=ssl://a:1\nMQTT_PASSWORD=a\nRABBITMQ_CONSUMER_SSL=true",
-        "{# a template #}\nbootstrap.servers=a:1",
-        "env:\n  - name: KAFKA_SSL\n    value: \"false\"",
-        "mail.smtp.sasl.mechanisms=PLAIN",
-        "dst.brokers=a:1\ndst.database.ssl=true\nweb.tls=true\ndst.tls=false\ndst.tls.ca=a",
-        "bootstrap.servers=a:1\npassword=a",
-        "kafka:\n  brokers: a:1\ndatabase:\n  ssl: true",
-        "producer.security.protocol=PLAINTEXT"})
-    CHECK(with_client_id(harmless).connection().ok());
-  for (const char* other : {"KAFKA_SASL_MECHANISM=PLAIN", "ssl.ca.location=a", "KAFKA_TLS=on"})
-    CHECK_FALSE(configured_by(std::string("KAFKA_SSL=false\n") + other).connection().ok());
-}
-
-TEST_CASE("Only a client's own switch cancels its request for security", "[settings]") {
-  for (const std::string other :
-       {"KAFKA_VERIFY_SSL=false", "KAFKA_MUTUAL_TLS=false", "SSL=false", "CONSUMER_DB_SSL=false",
-        "%dev.kafka.security.protocol=PLAINTEXT", "SOURCE_KAFKA_SECURITY_PROTOCOL=PLAINTEXT"}) {
-    CAPTURE(other);
-    CHECK_FALSE(configured_by("KAFKA_SSL_CA=a\n" + other).connection().ok());
-  }
-}
-
-TEST_CASE("A request for security counts in YAML, and in any profile", "[settings]") {
-  for (const auto& [file, name] : std::map<std::string, std::string>{
-           {"kafka:\n  tls: # on\n    enabled: true\n  topic: a", "kafka.tls.enabled"},
-           {"kafka:\n  ssl: true\ndatabase:\n  ssl: false", "kafka.ssl"},
-           {"a:\n  security:\n    protocol: SSL\n  mail:\n    protocol: smtp",
-            "a.security.protocol"},
-           {"kafka.security.protocol=SSL\n#---\nkafka.security.protocol=PLAINTEXT",
-            "kafka.security.protocol"},
-           {"kafka:\n  properties: {security.protocol: SSL}", "kafka.properties"},
-           {"kafka: {\"security\": {\"protocol\": \"SASL_SSL\"}}", "kafka"},
-           {"app:\n  ssl_cafile: b", "ssl_cafile"},
-           {"env:\n  - KAFKA_PASS=a\n  - LOG=b", "env.KAFKA_PASS"},
-           {"kafka: {tls: {enabled: true}}", "kafka"},
-           {"kafka:\n  ssl: {rejectUnauthorized: false}", "kafka.ssl"},
-           {"kafka.ssl.enabled: false\n---\nkafka.ssl.truststore: a", "kafka.ssl.truststore"},
-           {"[kafka]\npassword=a", "[kafka]password"},
-           {"env:\n  - name: KAFKA_SSL\n    value: \"true\"", "env.KAFKA_SSL"},
-           {"- name: KAFKA_PASSWORD\n  valueFrom:\n    secretKeyRef:", "KAFKA_PASSWORD"},
-           {"KafkaClient {\norg.apache.kafka.common.security.a required;\n};",
-            "org.apache.kafka.common.security.a"},
-           // The name ends before a secret that contains "=".
-           {"kafka:\n  sasl:\n    - password: s3cret==", "kafka.sasl.password"},
-           {"- kcat -L -X sasl.password=s3cret", "kcat"},
-           {"kafka:\n  sasl:\n    password: |\n      s3cret phrase", "kafka.sasl.password"},
-           {"kafka:\n  sasl:\n    password:\n      s3cret:a", "kafka.sasl.password"},
-           {"kafka:\n  sasl:\n    password:\n      s3cret", "kafka.sasl.password"},
-           {"kafka:\n  sasl:\n    login: >-\n      s3cret phrase", "kafka.sasl.login"},
-           {"kafka:\n  sasl:\n    passwords:\n      - s3cret:a", "kafka.sasl.passwords"},
-           {"args:\n  - --tls.enabled", "--tls.enabled"},
-           {"args:\n  - --sasl.enabled=true", "--sasl.enabled"},
-           {"ENV KAFKA_PASSWORD s3cret==", "KAFKA_PASSWORD"},
-           {"set -x KAFKA_PASSWORD s3cret==", "KAFKA_PASSWORD"},
-           {"kafka:\n  tls:\n    key: |\n      s3cret==", "kafka.tls.key"},
-           {"dst.bootstrap.servers=a:1\ndst.ssl.ca.location=a", "dst.ssl.ca.location"},
-           {"sink:\n  brokers: a:1\n  tls:\n    enabled: true", "sink.tls.enabled"},
-           {"BOOTSTRAP_SERVERS=a:1\nAPI_SECRET=a", "API_SECRET"},
-           {"a=\n  ssl_cafile=b", "ssl_cafile"}}) {
-    CAPTURE(file);
-    CHECK(with_client_id(file).connection().error().text.find("in spite of " + name + ";") !=
-          std::string::npos);
-  }
-}
-
-TEST_CASE("A request for security counts in a file inside a YAML file", "[settings]") {
-  for (const std::string line :
-       {"export KAFKA_SASL_PASSWORD=s3cret", "rdkafka.security.protocol SASL_SSL",
-        "ssl_ca_cert /ca.pem", "--kafka-sasl-password s3cret", "--tls.enabled",
-        "KAFKA_PASSWORD s3cret", "sasl_over_ssl true"}) {
-    CAPTURE(line);
-    for (const std::string above : {"", "data:\n  a: |\n    ", "data:\n  a: >-\n    b c\n    "}) {
-      CAPTURE(above);
-      const std::string refusal = with_client_id(above + line).connection().error().text;
-      CHECK(refusal.contains("in spite of "));
-      CHECK_FALSE(refusal.contains("s3cret"));
-    }
-  }
-  for (const char* line : {"export KAFKA_SSL=false", "--tls.enabled false", "We do not use TLS.",
-                           "rdkafka.security.protocol PLAINTEXT", "ssl_s3cret"}) {
-    CAPTURE(line);
-    CHECK(with_client_id(std::string("data:\n  a: |\n    ") + line).connection().ok());
-  }
-}
-
-TEST_CASE("The name of another service does not hide a client with bootstrap servers",
+TEST_CASE("A file with an unknown line needs security.protocol, and the line is not shown",
           "[settings]") {
-  for (const std::string service : {"connect-cassandra", "debezium-postgres", "db"}) {
-    CAPTURE(service);
-    const std::string file = service + ":\n  environment:\n    BOOTSTRAP_SERVERS: a:1\n    ";
-    CHECK_FALSE(with_client_id(file + "SSL_TRUSTSTORE_LOCATION: a").connection().ok());
-    CHECK(with_client_id(file + "POSTGRES_SSL: true").connection().ok());
-    CHECK(with_client_id(file + "USE_REDIS_SSL: true").connection().ok());
+  const std::string line =
+      GENERATE("KAFKA_USER_PASSWORD=s3cret", "s3cret", "s3cret==", "API secret: s3cret", "[s3cret]",
+               "export security.protocol=SSL", R"({"ssl": true, "s3cret": 1})", "  - --s3cret",
+               "spring.kafka.security.protocol=PLAINTEXT", "cache.size=");
+  const std::string file = "client.id=a\n" + line + "\nother=b";
+  CHECK_THAT(refusal_of(file),
+             Catch::Contains("plaintext in spite of the unknown key in line 2;") &&
+                 !Catch::Contains("s3cret"));
+  CHECK(configured_by(file).tls().error().text == refusal_of(file));
+  CHECK(refusal_of(file + "\nsecurity.protocol=PLAINTEXT").empty());
+}
+
+TEST_CASE("Exactly the keys for TLS and SASL need security.protocol", "[settings]") {
+  for (const SettingKey& key : setting_keys())
+    for (const std::string& name : split_at(key.names, ' ')) {
+      // KAFKA_OPTS supplies the one with -D, which may be meant for a broker.
+      if (name == "security.protocol" || name.starts_with("-D")) continue;
+      CAPTURE(name);
+      const bool is_for_security = name.contains("ssl") || name.contains("sasl") ||
+                                   name.contains("https") || name.contains("login");
+      const std::string request = "in spite of " + name;
+      CHECK(refusal_of(name + "=").contains(request + " in line 1;") == is_for_security);
+      Settings settings;
+      settings.put(name, "1");
+      SettingReader reader(settings);
+      reader.security_protocol();
+      CHECK(reader.error().value_or(Error{}).text.contains(request) == is_for_security);
+    }
+  CHECK(refusal_of("bootstrap.servers=PLAINTEXT://ssl:1\nacks=all\nkey.serializer=a").empty());
+  for (const std::string prefix : {"SSL", "sasl_ssl", "SASL_PLAINTEXT"}) {
+    Configuration configuration;
+    REQUIRE(configuration.set("bootstrap.servers=a:1," + prefix + "://b:1").ok());
+    CHECK(configuration.tls().error().text.contains("prefix " + upper_case(prefix)));
   }
 }
 
@@ -322,43 +202,6 @@ TEST_CASE("The prefix of an address in a file counts after another address repla
   CHECK(configuration.connection().error().text.contains("the address prefix SSL://"));
   REQUIRE(configuration.set("security.protocol", "PLAINTEXT").ok());
   CHECK(configuration.connection().ok());
-}
-
-TEST_CASE("A file in JSON, XML or YAML is refused if none of its settings would apply",
-          "[settings]") {
-  Configuration configuration;
-  const auto read = configuration.read_properties(
-      GENERATE(R"({"clientId":"a","ssl":true})", "  {\n  \"enable.auto.commit\": false\n}\n",
-               R"([{"ssl":true}])", "<?xml version=\"1.0\"?>\n<properties/>",
-               "exporter:\n  command: [\"--tls.enabled\"]", "command:\n  - \"--tls.enabled\"",
-               "data:\n  client.properties: \"acks=all\\nsasl.mechanism=PLAIN\"",
-               "spring:\n  kafka:\n    bootstrap-servers: a:1"));
-  REQUIRE_FALSE(read.ok());
-  CHECK(read.error().text.starts_with("line 1: settings in "));
-  CHECK(read.error().text.contains("security.protocol"));
-}
-
-TEST_CASE("Indented lines and colons alone do not make a file YAML", "[settings]") {
-  CHECK(configured_by(GENERATE("kafka:\n  acks: all", "metric.reporters: a\n  b: c",
-                               "metric.reporters=\n  b=c", "client.id:\n  b: c"))
-            .connection()
-            .ok());
-}
-
-TEST_CASE("The last profile of a file does not choose the security protocol", "[settings]") {
-  Configuration configuration;
-  const auto read = configuration.read_properties(
-      GENERATE("prod:\n  security.protocol: SSL\nlocal:\n  security.protocol: PLAINTEXT",
-               "local:\n  security.protocol: PLAINTEXT\nsecurity:\n  protocol: SSL",
-               "# prod\nsecurity.protocol: SSL\n---\nsecurity.protocol: PLAINTEXT",
-               "# dev\ndev:\n  security.protocol: PLAINTEXT\nprod: {security.protocol: SSL}",
-               "[prod]\nsecurity.protocol=SSL\n[local]\nsecurity.protocol=PLAINTEXT"));
-  REQUIRE_FALSE(read.ok());
-  CHECK(read.error().text.starts_with("line 4: a second profile"));
-  CHECK(configured_by("security.protocol=SSL\nsecurity.protocol=PLAINTEXT").connection().ok());
-  CHECK(configured_by("[a]\nsecurity.protocol=plaintext\n[b]\nsecurity.protocol=PLAINTEXT")
-            .connection()
-            .ok());
 }
 
 TEST_CASE("Without TLS, a password is sent as PLAIN only on request", "[settings]") {
@@ -389,26 +232,30 @@ TEST_CASE("A password that has run into the line before it is not shown", "[sett
 }
 
 TEST_CASE("A backslash at the end of a line does not swallow a setting", "[settings]") {
-  for (const std::string next : {"sasl.password = s3cret", "ssl.key.password: s3cret",
-                                 "security.protocol SSL", "basic.auth.user.info=u:s3cret"}) {
-    const std::string text = Settings().read_properties("group.id=app\\\n" + next).error().text;
-    CHECK_THAT(text, Catch::StartsWith("line 1: the backslash") && !Catch::Contains("s3cret"));
-  }
-  for (const std::string first : {"sasl.jaas.config=a.B required;", "data.dir=C:"})
-    for (const char* next : {"enable.auto.commit: false", "enable.auto.offset.store=false",
-                             "spring.kafka.consumer.enable-auto-commit=false"})
-      CHECK_FALSE(Settings().read_properties(first + "\\\n" + next).ok());
-  for (const std::string next :
-       {"security.protocol=SSL", "security.protocol: SSL", "ssl.ca.location=a",
-        "spring.kafka.security.protocol=SSL", "isolation.level = read_committed",
-        "transactional.id=x", "KAFKA_SSL=true", "export KAFKA_SECURITY_PROTOCOL=SSL"})
-    CHECK_FALSE(Settings().read_properties("state.dir=C:\\state\\\n" + next).ok());
-  for (const char* sound :
-       {"bootstrap.servers=a.example:1,\\\n  b.example:1",
-        "sasl.jaas.config=a.B required \\\n oauth.client.id=\"c\";",
-        "query=a ON \\\n client.id = b", "query=a ON \\\n client.id=b",
-        "query=SELECT \\\n group.id AS a", "sasl.oauthbearer.token.command=a \\\n -Db.c=d"})
+  for (const std::string first : {"group.id=app", "sasl.jaas.config=a.B required;", "data.dir=C:"})
+    for (const char* next :
+         {"sasl.password = s3cret", "enable.auto.commit: false", "security.protocol SSL"})
+      CHECK_THAT(refusal_of(first + "\\\n" + next),
+                 Catch::StartsWith("line 1: the backslash") && !Catch::Contains("s3cret"));
+  for (const char* sound : {"bootstrap.servers=a.example:1,\\\n  b.example:1",
+                            "sasl.jaas.config=a.B required \\\n ssl.truststore.location=\"c\";",
+                            "sasl.oauthbearer.token.command=a \\\n -Db.c=d"})
     CHECK(Settings().read_properties(sound).ok());
+}
+
+TEST_CASE("A login has a hint for its refusal if a file has a backslash in it", "[settings]") {
+  const auto hint = [](const std::string& login) {
+    return configured_by("security.protocol=SASL_SSL\nsasl.username=a\n" + login)
+        .connection()
+        ->sasl->refusal_hint;
+  };
+  for (const char* password : {"s3cret\\b", "s3cret\\", "s3cret\\\n# a comment"})
+    CHECK_THAT(
+        hint(std::string("sasl.password=") + password),
+        Catch::StartsWith("; line 3: sasl.password has a backslash") && !Catch::Contains("s3cret"));
+  CHECK(hint("sasl.jaas.config=M required password=\"a\\b\";").contains(R"(write \\\\ for)"));
+  CHECK(hint("sasl.jaas.config=M required \\\n password=b;").empty());
+  CHECK(hint("sasl.password=b\nclient.id=a\\b").empty());
 }
 
 TEST_CASE("by_duration takes the durations of ISO 8601 that Kafka takes", "[settings]") {

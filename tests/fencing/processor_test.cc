@@ -339,6 +339,18 @@ TEST_CASE("A Processor names the settings that it does not honour, and runs", "[
         client::IsolationLevel::read_committed);
 }
 
+TEST_CASE("A Processor refuses a partitioner that it would not follow", "[processor]") {
+  ProcessorWorld world;
+  const auto resolved = [&world](const std::string& name) {
+    world.options.settings.push_back("partitioner=" + name);
+    return resolve_settings(world.options, world.fold);
+  };
+  CHECK_THAT(resolved("consistent_random").error().text,
+             Catch::StartsWith("partitioner has to be murmur2_random for a Processor"));
+  CHECK(resolved("murmur2_random").ok());
+  CHECK(world.warnings.empty());
+}
+
 TEST_CASE("Aliases, and settings that a Processor fulfils, cause no warning", "[processor]") {
   ProcessorWorld world;
   for (const char* it : {"fetch.wait.max.ms=700", "acks=all", "enable.auto.commit=false"})

@@ -1,15 +1,15 @@
-// Property files: any bytes decode to UTF-8, and decoding first does not change the properties.
+// Property files: line ends and byte order marks do not change the properties.
 // Variables are not resolved, because they would read files.
 #include "client/settings/properties.h"
 #include "client/text/text_file.h"
+#include "protocol/base/bytes.h"
 #include "protocol/base/check.h"
-#include "protocol/base/utf8.h"
 
 // NOLINTNEXTLINE(readability-identifier-naming): libFuzzer's name
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace fencepost;
-  const std::string text = client::decode_text(as_text({data, size}));
-  CHECK(utf8_size(text) == text.size() && text.find('\r') == std::string::npos);
+  const std::string text = client::plain_lines(as_text({data, size}));
+  CHECK(!text.contains('\r'));
   const auto properties = client::parse_properties(as_text({data, size}));
   if (!properties) return 0;
   const auto again = client::parse_properties(text);

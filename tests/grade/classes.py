@@ -108,6 +108,8 @@ class Classes(unittest.TestCase):
             "pdf.pdf": (b"%PDF-1.7\n\0", "PDF document"),
             "word.docx": (zipped({"word/document.xml": "<w/>"}), "word processor"),
             "rar.rar": (b"Rar!\x1a\7\0", "unpack this archive by hand"),
+            "gzip.gz": (b"\x1f\x8b\x08\0", "unpack this archive by hand"),
+            "wide.txt": ("I could not do it.".encode("utf-16"), "save it as UTF-8"),
             "empty.yaml": ("", "is empty"),
             "essay.txt": ("I could not do it.", "matches an exercise"),
             "cut.zip": (zipped({"a.yaml": solution(PREDICT)})[:-30], "cannot be read"),
@@ -142,8 +144,10 @@ class Classes(unittest.TestCase):
         pasted = solution(PREDICT).replace("  ", "\xa0\xa0").replace("Ongoing", "ongoing.")
         write({os.fsdecode(b"Ren\xe9e.yaml"): f"```yaml\n{pasted}```"})
         rows = marks()
-        assert rows.pop("Renée")["total"] == "5"
-        assert [(it["total"], it["name_in_files"]) for it in rows.values()] == [("7", "Šimon Léa")] * 4
+        assert rows.pop("Ren\ufffde")["total"] == "5"
+        windows = rows.pop("cp1252")
+        assert (windows["total"], windows["name_in_files"]) == ("7", "\ufffdimon L\ufffda")
+        assert [(it["total"], it["name_in_files"]) for it in rows.values()] == [("7", "Šimon Léa")] * 3
         assert all(re.fullmatch(r"\S+ is also signed Šimon Léa", it["problems"]) for it in rows.values())
 
     @unittest.skipIf(IS_SANITIZED, "searches are slow under a sanitizer")

@@ -159,7 +159,7 @@ class GeneratedClasses(InFolder):
         students, (layout, has_ids), form = drawn_class(draw), DOWNLOADS[kind], draw.choice(["NFC", "NFD"])
         fresh({unicodedata.normalize(form, name): it for name, it in written(students, layout).items()})
         sheet = drawn_sheet(draw, [*students, Student("Kay", "Fox", 4800)], kind)
-        Path("sheet.csv").write_bytes(sheet.text().encode(draw.choice(["utf-8", "utf-8-sig", "utf-16"])))
+        Path("sheet.csv").write_bytes(sheet.text().encode(draw.choice(["utf-8", "utf-8-sig"])))
         (result := Path("sheet-marked.csv")).unlink(missing_ok=True)
         command = [ONE, TWO, "--class", "class", "--roster", "sheet.csv"]
         for option in sheet.options_needed:

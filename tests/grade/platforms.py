@@ -270,8 +270,15 @@ class Rosters(InFolder):
         fresh({"Teilnehmer_in_702_assignsubmission_file/a.yaml": WRONG})
         for separator, mark, most in ((";", "9,60", "12,00"), (",", '"9,60"', '"12,00"')):
             sheet = "ID|Geändert|Bewertung|Bestwertung\nTeilnehmer/in702|-|{}|{}".replace("|", separator)
-            result, output = filled(sheet.format("", most).encode("cp1252"))
-            assert result == sheet.format(mark, most).encode("cp1252") and "scaled" in output
+            result, output = filled(sheet.format("", most))
+            assert result == sheet.format(mark, most).encode() and "scaled" in output
+
+    def test_a_sheet_in_another_encoding_is_refused(self) -> None:
+        fresh({"Léa.yaml": RIGHT})
+        for encoding, line in (("cp1252", 2), ("utf-16", 1)):
+            Path("sheet.csv").write_text("Name,Mark\nLéa,\n", encoding)
+            output = grade(PREDICT, "--class", "class", "--roster", "sheet.csv", "--column", "Mark", code=2)
+            assert f"line {line} is not text in UTF-8; save the file as UTF-8" in output
 
     def test_canvas_needs_the_column_if_there_are_several(self):
         fresh({"bergida_701_9001_a.yaml": RIGHT, "kurzmia_LATE_702_9002_a.yaml": WRONG})
@@ -332,7 +339,7 @@ class Rosters(InFolder):
         def feedback(files, old):
             fresh({f"Ida Berg_701_assignsubmission_file/{name}": it for name, it in files.items()})
             sheet = 'Identifier,Full name,Grade,Feedback comments\nP 701,Ida Berg,,"{}"\n'
-            return filled(sheet.format(old).encode("cp1252"), REPAIR)[0].decode("cp1252").split(',"', 1)[1][:-2]
+            return filled(sheet.format(old), REPAIR)[0].decode().split(',"', 1)[1][:-2]
 
         first, second = {"a.yaml": WRONG, "é|b.pdf": "%PDF"}, {"a.yaml": RIGHT}
         old, new = feedback(first, ""), f"{title(REPAIR)}: not handed in"

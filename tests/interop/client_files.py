@@ -20,7 +20,7 @@ from credentials import file_cases, oauth_cases, real_broker, token_servers
 from credentials.case import Case
 
 HERE = Path(__file__).resolve().parent
-USERS = "op:op-s3cret\n  \n  # a comment\nde:grün-s3cret\n"
+USERS = "op:op-s3cret\n  \n  # a comment\nde:grün-s3cret\nwindows:a\\b-s3cret\n"
 
 
 def serve(fencepost, protocol, *options):
@@ -45,16 +45,21 @@ def start_simulated(fencepost):
 
 
 def saved_users_files(fencepost):
-    for encoding, newline in [("utf-8-sig", "\n"), ("latin-1", "\r"), ("utf-16", "\r\n")]:
+    for encoding, newline in [("utf-8-sig", "\r\n"), ("utf-8", "\r")]:
         Path("users").write_text(USERS, encoding, newline=newline)
         address = serve(fencepost, "SASL_PLAINTEXT", "--users", "users")
         base = [f"bootstrap.servers={address}", "security.protocol=SASL_PLAINTEXT"]
         for login in [file_cases.login(), file_cases.login("grün-s3cret", "de")]:
             Case(encoding, [*base, login])(fencepost)
-    Path("users").write_text("op:padded \n")
     listener = "SASL_PLAINTEXT://127.0.0.1:0"
+    for encoding in ["latin-1", "utf-16"]:
+        Path("users").write_text(USERS, encoding)
+        command = [fencepost, "serve", "--listener", listener, "--users", "users"]
+        result = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
+        assert result.returncode == 2 and "as UTF-8" in result.stderr, result
+    Path("users").write_text("# Zürich\nop:padded \n", "latin-1")
     _, errors = ClusterProcess(fencepost, "--listener", listener, "--users", "users").end()
-    assert "line 1: the trailing blanks" in errors, errors
+    assert "line 2: the trailing blanks" in errors, errors
 
 
 def openssl_without_algorithms(fencepost):
@@ -116,6 +121,7 @@ def main(fencepost, version=None):
         others = [("token refresh", lambda it: oauth_cases.outlives_its_tokens(it, at["SIGNED"]))]
     else:
         others = [
+            ("an unverified token endpoint gets no request", lambda it: oauth_cases.unverified_endpoints(it, at["SIGNED"])),
             ("--users files as editors save them", saved_users_files),
             ("OpenSSL without its default provider", openssl_without_algorithms),
             ("run escapes names, and gives the cause with --quiet", run_reports),

@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
+#include <utility>
 
 #include "protocol/base/terminal_text.h"
 #include "protocol/base/text.h"
@@ -78,6 +79,9 @@ std::vector<std::string> settings_from_environment() {
 Result<ClusterAccess> cluster_access(const ClusterOptions& options) {
   Result<client::Configuration> configuration = configuration_of(options);
   if (!configuration) return configuration.error();
+  if (!std::exchange(options.has_warned, true))
+    for (const std::string& warning : configuration->settings().warnings())
+      complain("fencepost: {}\n", warning);
   Result<std::vector<client::Address>> addresses = bootstrap_of(*configuration);
   if (!addresses) return wrong_input(addresses.error());
   Result<client::ConnectionOptions> connection = configuration->connection();

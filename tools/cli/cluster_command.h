@@ -32,6 +32,7 @@ struct ClusterOptions {
   std::string property_file;
   std::vector<std::string> settings;  // key=value; they win over the file
   std::string proxy;                  // HOST:PORT of a SOCKS5 proxy; empty: none
+  mutable bool has_warned = false;    // a command may read its settings several times
 
   // Adds --bootstrap[-server], --timeout, --command-config, -X and --proxy to a subcommand.
   void add_to(CLI::App& app);

@@ -48,7 +48,7 @@ Result<void> add_jaas_file_users(BrokerProperties& properties, PasswordsByUser& 
   if (path.empty()) return {};
   const Result<std::string> text = client::read_setting_file(path, "JAAS file");
   if (!text) return properties.problem("opts", text.error().text);
-  const auto entries = client::parse_jaas_server_file(client::decode_text(*text));
+  const auto entries = client::parse_jaas_server_file(*text);
   if (!entries) return invalid_argument(path + ": " + entries.error().text);
   for (const client::JaasEntry& entry : *entries) add_jaas_users(entry, users);
   return {};
@@ -99,7 +99,9 @@ Result<client::Settings> image_tls_settings(BrokerProperties& properties) {
     if (credentials.empty()) continue;
     const auto password = client::read_setting_file(secrets / credentials, key + ".credentials");
     if (!password) return invalid_argument(password.error().text);
-    settings.put(key + ".password", std::string(trimmed(client::decode_text(*password))));
+    if (const Result<void> checked = client::check_utf8(*password); !checked)
+      return invalid_argument(key + ".credentials, " + checked.error().text);
+    settings.put(key + ".password", std::string(trimmed(client::plain_lines(*password))));
   }
   return settings;
 }

@@ -16,7 +16,7 @@ Result<void> read_into(std::string_view option, const std::string& path, std::st
   if (path.empty()) return {};
   Result<std::string> read = client::read_setting_file(path, option);
   if (!read.ok()) return invalid_argument(read.error().text);  // the command line names it
-  text = client::decode_text(*read);
+  text = client::plain_lines(*read);
   return {};
 }
 
@@ -32,7 +32,10 @@ Result<void> add_users(const SecurityOptions& options, minibroker::security::Sas
   std::vector<std::string> lines = split_at(file, '\n');
   for (std::size_t i = 0; i < lines.size(); ++i) {
     const std::string& line = lines[i].erase(0, lines[i].find_first_not_of(" \t"));
-    if (!line.starts_with('#') && (line.ends_with(' ') || line.ends_with('\t')))
+    if (line.starts_with('#')) continue;
+    if (const Result<void> checked = client::check_utf8(line, static_cast<int>(i) + 1); !checked)
+      return invalid_argument(options.users_file + ", " + checked.error().text);
+    if (line.ends_with(' ') || line.ends_with('\t'))
       complain("fencepost serve: {}, line {}: the trailing blanks are part of the password\n",
                options.users_file, i + 1);
   }

@@ -38,7 +38,7 @@ struct Workload {
     settings.push_back("compression.level=" + variable("LEVEL"));
     if (!variable("CA").empty())
       settings.insert(settings.end(),
-                      {"security.protocol=ssl", "ssl.ca.location=" + variable("CA")});
+                      {"security.protocol=ssl", "ssl.truststore.location=" + variable("CA")});
     settings.insert(settings.end(), overrides.begin(), overrides.end());
     return {settings};
   }

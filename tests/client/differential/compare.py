@@ -57,7 +57,7 @@ def is_of_librdkafka(name):
 
 def untried_settings(probes):
     honoured = (MANUALS / "SETTINGS.md").read_text().partition("\n## Unsupported")[0]
-    names = {name for cell in re.findall(r"^\| (`.*?) \|", honoured, re.MULTILINE) for name in re.findall("`(.*?)`", cell)}
+    names = {name for cell in re.findall(r"^\| (\*?`.*?) \|", honoured, re.MULTILINE) for name in re.findall("`(.*?)`", cell)}
     names -= SETTINGS | {"bootstrap.servers", "metadata.broker.list", "group.id", "security.protocol"}
     names -= {it.partition("=")[0] for _, words, _ in probes for it in words.split()}
     excused = tuple(it.rstrip("*") for it in re.findall("`([a-z.*]+)`", DIFFERENCES.partition("not compared")[2]))

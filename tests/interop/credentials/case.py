@@ -17,7 +17,8 @@ class Case:
     environment: dict = field(default_factory=dict)
 
     def write(self):
-        text = "\n".join(self.lines) + "\n"
+        """Of two items with one key, only the later one is written."""
+        text = "\n".join({it.partition("=")[0]: it for it in self.lines}.values()) + "\n"
         Path("client.properties").write_text(text, self.encoding, newline=self.newline)
         return ["--command-config", "client.properties"]
 

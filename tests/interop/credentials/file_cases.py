@@ -25,9 +25,12 @@ def trust_cases(base):
     def case(*lines, **expected):
         return Case(" ".join(lines), [*base, *lines], **expected)
 
-    Path("windows.pem").write_text(Path("root.pem").read_text(), "utf-16", newline="\r\n")
+    root = Path("root.pem").read_text()
+    Path("windows.pem").write_text("# Zürich\n" + root, "cp1252", newline="\r\n")
     for file in ["root.pem", "issuing.pem", "broker.pem", "windows.pem", "root.der", "trust.jks"]:
         yield case(TRUST + file)
+    Path("wide.pem").write_text(root, "utf-16")
+    yield case(TRUST + "wide.pem", code=2, message="as UTF-8")
     yield case(TRUST + "trusted.pem")
     yield case(TRUST + "rejected.pem", code=1, message="rejected")
     for file in ["trust.jks", "trust.pkcs12", "trust.jceks", "root.p12"]:
@@ -73,6 +76,7 @@ def key_cases(address):
     yield case(CHAIN, code=2, message="no private key")
     yield case(KEYS + "user.jks", KEYS_PASSWORD, code=2, message="ssl.key.password")
     yield case(KEYS + "user.p12", code=2, message="ssl.keystore.password")
+    yield case(KEYS + "user.p12", KEYS_PASSWORD + "\\b", code=2, message="has a backslash")
     for file in ["cut.jks", "cut.p12"]:
         yield case(KEYS + file, KEYS_PASSWORD, code=2, message="truncated")
     yield case(KEYS + "NONE", "ssl.keystore.type=PKCS11", code=2, message="PKCS11")
@@ -91,6 +95,8 @@ def provider_cases(base):
     yield case("allowed path", *file, allowed)
     yield case("other path", *file, allowed + "/empty", code=2, message="allowed.paths")
     yield case("missing key", *file, login("${file:secrets:x}"), code=2, message="no key 'x'")
+    Path("two").write_text("password=other-s3cret\npassword=op-s3cret\n")
+    yield case("two values", *file, login("${file:two:password}"), code=2, message="lines 1 and 2")
     variable = login("${env:THE_PASSWORD}")
     env = [provider("env", "EnvVar"), variable]
     yield case("env", *env, environment={"THE_PASSWORD": "op-s3cret"})
@@ -103,7 +109,7 @@ def provider_cases(base):
 
 
 def password_cases(address):
-    """The listener is SASL_SSL, with the users op and de."""
+    """The listener is SASL_SSL, with the users op, de and windows."""
     anonymous = [
         "security.protocol=SASL_SSL",
         f"bootstrap.servers=SASL_SSL://{address}",
@@ -112,20 +118,27 @@ def password_cases(address):
     base = [*anonymous, "sasl.mechanism=PLAIN", login()]
     yield from trust_cases(base)
     yield from provider_cases(base)
-    for encoding in ["latin-1", "utf-8", "utf-8-sig", "utf-16"]:
-        for newline in ["\n", "\r\n", "\r"]:
-            lines = [*base, login("grün-s3cret", "de")]
-            yield Case(f"{encoding} {newline!r}", lines, encoding=encoding, newline=newline)
+    german = [*base, login("grün-s3cret", "de")]
+    for newline in ["\n", "\r\n", "\r"]:
+        for encoding in ["utf-8", "utf-8-sig"]:
+            yield Case(f"{encoding} {newline!r}", german, encoding=encoding, newline=newline)
+        for encoding in ["latin-1", "utf-16"]:
+            yield Case(f"{encoding} {newline!r}", german, 2, "as UTF-8", encoding, newline)
+    yield Case("a comment in Latin-1", ["# Zürich", *base], encoding="latin-1")
+    yield Case("an unknown key", [*base, "cache.size=s3cret"], message="unused")
+    kcat = [*anonymous, "sasl.mechanisms=PLAIN", "sasl.username=windows"]
+    yield Case("a doubled backslash", [*kcat, r"sasl.password=a\\b-s3cret"])
+    yield Case("kcat's backslash", [*kcat, r"sasl.password=a\b-s3cret"], 1, "has a backslash")
     for line in [
         "batch.size=0",
         "buffer.memory=4294967296",
         "message.timeout.ms=0",
         "ssl.keystore.type=JKS",
         "sasl.kerberos.service.name=kafka",
-        f"metadata.broker.list={address}\nbootstrap.servers=",
         f"{KEYS}trust.jks\n{KEYS_PASSWORD}",
     ]:
         yield Case(repr(line), [*base, line])
+    yield Case("an empty alias", [*base, f"metadata.broker.list={address}", "bootstrap.servers="])
     Path("jaas.conf").write_text('KafkaClient {\n M required username=op password="op-s3cret";\n};')
     options = {"KAFKA_OPTS": "-Xmx1g -Djava.security.auth.login.config=jaas.conf"}
     yield Case("JAAS file", anonymous, environment=options)

@@ -64,6 +64,7 @@ def endpoint_cases(address):
     yield case("Strimzi", jaas(MODULE, **{f"oauth.{key}": it for key, it in strimzi.items()}))
     unencoded = jaas(MODULE, **CLIENT | {"scope": SCOPE})
     yield case("URL encoding", http + "/encoded", unencoded, "sasl.oauthbearer.header.urlencode=true")
+    yield case("backslash", http, client, r"sasl.oauthbearer.client.secret=a\b", code=1, message="has a backslash")
     yield case("wrong secret", http + "/encoded", client, code=1, message="401 'invalid_client'")
     yield case("retry", http + "/flaky", client)
     yield case("endpoint down", http + "/down", client, code=3, message="HTTP 503")

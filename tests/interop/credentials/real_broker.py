@@ -33,7 +33,7 @@ listener.name.keys.ssl.client.auth=required
 listener.name.passwords.sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256
 listener.name.passwords.scram-sha-256.{jaas("scram.ScramLoginModule")}
 listener.name.passwords.plain.sasl.jaas.config={SECURITY}.plain.PlainLoginModule required \
-user_op="op-s3cret" user_de="gr\\u00fcn-s3cret";
+user_op="op-s3cret" user_de="gr\\u00fcn-s3cret" user_windows="a\\\\\\\\b-s3cret";
 listener.name.unsecured.oauthbearer.{jaas("oauthbearer.OAuthBearerLoginModule")}
 listener.name.signed.oauthbearer.{jaas("oauthbearer.OAuthBearerLoginModule")}
 listener.name.signed.oauthbearer.sasl.server.callback.handler.class=\

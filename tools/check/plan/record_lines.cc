@@ -155,7 +155,8 @@ void set_bytes_field(ordered_json& object, const std::string& name, const Nullab
 Result<RecordList> parse_record_lines(std::string_view text, const Options& options,
                                       std::int64_t timestamp) {
   RecordList records;
-  const std::string decoded = client::decode_text(text);
+  const std::string decoded = client::plain_lines(text);
+  if (const Result<void> checked = client::check_utf8(decoded); !checked) return checked.error();
   std::ptrdiff_t next_line_number = 1;
   for (std::string_view rest = decoded; !rest.empty();) {
     // By default, rpk spreads an object over several lines.

@@ -1,4 +1,4 @@
-// Decodes what students save and name. An editor's choice of encoding must cost no marks.
+// Cleans what students save and name. A comment or a name in another encoding must cost no marks.
 #pragma once
 
 #include <string>
@@ -6,9 +6,9 @@
 
 namespace fencepost::grade {
 
-// Converts UTF-8, UTF-16 or Windows-1252 to UTF-8 with '\n' line ends. Non-breaking spaces, which
-// come with text copied from a web page, become spaces, and the lines of a Markdown code fence
-// become empty.
+// UTF-8 with '\n' line ends, and U+FFFD for any other byte. Non-breaking spaces, which come with
+// text copied from a web page, become spaces, and the lines of a Markdown code fence become empty.
+// Content with a zero byte stays as it is, because the YAML parser decodes UTF-16 and UTF-32.
 std::string submitted_text(std::string_view bytes);
 
 }  // namespace fencepost::grade

@@ -8,6 +8,7 @@
 #include "tools/course/grade/batch/work_file.h"
 #include "tools/course/grade/grader.h"
 #include "tools/course/grade/submitted_text.h"
+#include "tools/scenario/language/document.h"
 
 namespace fencepost::grade {
 
@@ -50,6 +51,16 @@ std::string clipped_signature(const std::string& name) {
   return std::string(trimmed(name).substr(0, name_bytes_max));
 }
 
+// Patterns search UTF-8, so they get a file in UTF-16 or UTF-32 as the YAML parser has read it.
+std::string searchable_text(const std::string& text) {
+  if (!text.contains('\0') || text.size() > submission_bytes_max) return text;
+  std::vector<scenario::Mistake> mistakes;
+  std::string lines;
+  for (const auto& entry : scenario::parse_document(text, mistakes).entries)
+    lines += entry.key + ": " + to_string(entry.value) + "\n";
+  return lines.empty() ? text : lines;
+}
+
 std::optional<AnswerFile> answers_in(const HandedInFile& file, bool is_in_repository,
                                      const std::vector<NamedExercise>& exercises,
                                      const ExerciseMatcher& matcher) {
@@ -63,15 +74,16 @@ std::optional<AnswerFile> answers_in(const HandedInFile& file, bool is_in_reposi
     if (!work) return AnswerFile{path, work.error().text};
     return AnswerFile{path, "", clipped_signature(work->student), work->submissions};
   }
+  const std::string searchable = searchable_text(text);
   if (is_task_file(path, text, exercises)) return std::nullopt;
   const Result<std::size_t> exercise =
       file.bytes->size() > submission_bytes_max
           ? invalid_argument(why_not_text(text).value_or("an answer cannot be larger than 64 KiB"))
-          : matcher.match(path, text);
+          : matcher.match(path, searchable);
   if (!exercise && is_in_repository && !has_answer_extension(path)) return std::nullopt;
   if (!exercise) return AnswerFile{path, exercise.error().text};
   std::string name;
-  RE2::PartialMatch(text, signature, &name);
+  RE2::PartialMatch(searchable, signature, &name);
   return AnswerFile{path, "", clipped_signature(name), {{exercises[*exercise].name, text}}};
 }
 

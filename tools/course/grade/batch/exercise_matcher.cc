@@ -140,9 +140,10 @@ std::optional<std::string> why_not_text(const std::string& text) {
   if (text.starts_with("%PDF")) return "this is a PDF document" + advice;
   if (text.starts_with("PK\3\4") || text.starts_with("{\\rtf"))
     return "this is a word processor's document" + advice;
-  if (text.starts_with("Rar!") || text.starts_with("7z¼") || text.starts_with("\x1f‹"))
+  if (text.starts_with("Rar!") || text.starts_with("7z\xbc") || text.starts_with("\x1f\x8b"))
     return "only zip archives are unpacked; unpack this archive by hand";
-  if (text.find('\0') != std::string::npos) return "this is a binary file" + advice;
+  if (text.find('\0') != std::string::npos)
+    return "this is a binary file" + advice + "; save it as UTF-8";
   if (trimmed(text).starts_with('<')) return "this is a web page" + advice;
   return std::nullopt;
 }

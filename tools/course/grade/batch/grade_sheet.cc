@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "client/text/text_file.h"
 #include "protocol/base/text.h"
 #include "tools/course/grade/batch/sheet_layout.h"
 #include "tools/course/grade/submitted_text.h"
@@ -196,8 +197,7 @@ Result<SheetReading> find_headings(const std::string& bytes) {
 Result<GradeSheet> parse_grade_sheet(std::string bytes, const SheetOptions& options) {
   if (bytes.starts_with("PK\3\4") || bytes.starts_with("\xd0\xcf"))
     return invalid_argument("this is a workbook; export the sheet as CSV");
-  if (bytes.substr(0, 4).find('\0') != std::string::npos)
-    bytes = "\xef\xbb\xbf" + submitted_text(bytes);
+  if (const Result<void> checked = client::check_utf8(bytes); !checked) return checked.error();
   const Result<SheetReading> reading = find_headings(bytes);
   if (!reading) return reading.error();
   const auto& [separator, rows, header, layout] = *reading;

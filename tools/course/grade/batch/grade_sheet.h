@@ -33,7 +33,7 @@ struct SheetRow {
 };
 
 struct GradeSheet {
-  std::string bytes;  // UTF-16 has become UTF-8
+  std::string bytes;
   Platform platform = Platform::none;
   char separator = ',';
   bool has_decimal_comma = false;
