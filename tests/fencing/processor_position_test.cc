@@ -1,5 +1,6 @@
 // The copy of the group's offset in the snapshots: which record carries it, and what a start does
 // after that offset has expired or was reset.
+#include "protocol/base/text.h"
 #include "protocol/messages/create_partitions.h"
 #include "protocol/messages/delete_groups.h"
 #include "protocol/messages/delete_records.h"
