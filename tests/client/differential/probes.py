@@ -17,7 +17,7 @@ class Differs(NamedTuple):
 
 
 def spread(world, settings, key=None):
-    world.start("producer", settings)
+    world.start("producer", {"partitioner": None} | settings)
     world.send(topic="wide", partition=0)
     world.client("flush")
     for _ in range(40):

@@ -84,8 +84,8 @@ class Credentials:
             (login, user + "sasl.mechanism=PLAIN", ["PLAIN", "\0a,b\0p"]),
             (login, user + "sasl.mechanisms=SCRAM-SHA-512", ["SCRAM-SHA-512", "n,,n=a=2Cb"]),
             (login, f"sasl.mechanism=OAUTHBEARER enable.{oauth}unsecure.jwt=true {oauth}config=principal=a{{blank}}extension_x=1", ["a", "x=1"]),
-            (login, oidc + f"{oauth}client.id=a {oauth}client.secret=b {oauth}scope=s {oauth}extensions=x=1 https.ca.pem={{pem}}",
-             ["a:b grant_type=client_credentials&scope=s", "x=1"]),
+            (login, oidc + f"{oauth}client.id=a {oauth}client.secret=b {oauth}scope=s%20t {oauth}extensions=x=1 https.ca.pem={{pem}}",
+             ["a:b grant_type=client_credentials&scope=s%20t", "x=1"]),
             (login, oidc + f"{oauth}client.credentials.client.id=a {oauth}client.credentials.client.secret=b "
              f"{oauth}grant.type=client_credentials https.ca.location={{files}}/good.pem", ["a:b grant_type=client_credentials"]),
         ]

@@ -117,8 +117,10 @@ class World:
         return sorted(it for it in self.admin.list_topics(timeout=20).topics if not it.startswith("__"))
 
     def start(self, role, settings):
-        basics = {"bootstrap.servers": self.address} if role == "producer" else {"metadata.broker.list": self.address, "group.id": "g"}
-        return self.client(role, basics | settings)
+        """A producer names librdkafka's default partitioner, as the manual asks. None removes a setting."""
+        producer = {"bootstrap.servers": self.address, "partitioner": "consistent_random"}
+        basics = producer if role == "producer" else {"metadata.broker.list": self.address, "group.id": "g"}
+        return self.client(role, {name: value for name, value in (basics | settings).items() if value is not None})
 
     def send(self, **fields):
         """The timestamp numbers the record."""
