@@ -67,24 +67,24 @@ Result<void> Settings::set(std::string_view assignment, ClientRole role) {
 Result<void> Settings::read_properties(std::string_view text, const std::string& source) {
   const Result<std::vector<Property>> properties = parse_properties(text);
   if (!properties) return invalid_argument(source + properties.error().text);
-  const auto origin_of = [&source](const Property& property) {
-    return source + "line " + std::to_string(property.line) + ": ";
+  const auto place_of = [&source](const Property& property) {
+    return source + "line " + std::to_string(property.line);
   };
   for (const Property& property : *properties)
     if (const Result<void> checked = check_line(property); !checked)
-      return invalid_argument(origin_of(property) + checked.error().text);
+      return invalid_argument(place_of(property) + ": " + checked.error().text);
   if (const Result<void> checked = check_one_value_each(*properties); !checked)
     return invalid_argument(source + checked.error().text);
   std::vector<std::string> unused;
   for (const Property& property : *properties) {
     const std::string request = security_request(property.name, property.value);
     if (!request.empty() && security_request_.empty())
-      security_request_ = request + " in " + source + "line " + std::to_string(property.line);
+      security_request_ = request + " in " + place_of(property);
     if (find_key(property.name) == nullptr) {
       unused.push_back(std::to_string(property.line));
       continue;
     }
-    put(property.name, property.value, origin_of(property));
+    put(property.name, property.value, place_of(property) + ": ");
     by_name_[property.name].has_backslash =
         property.has_escape || (!property.continued_keys.empty() && !is_jaas_entry(property));
   }

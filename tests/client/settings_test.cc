@@ -1,5 +1,6 @@
 // Encodings, JAAS, providers and the table of keys. tests/interop/client_files.py covers the
 // stores.
+#include <format>
 #include <map>
 
 #include "client/producer/transactional_producer.h"
@@ -123,7 +124,7 @@ TEST_CASE("Any other unknown key is listed by its line", "[settings]") {
 TEST_CASE("A key with two values is refused with both lines, and without their text",
           "[settings]") {
   for (const std::string key : {"sasl.password", "security.protocol", "s3cret"})
-    CHECK(refusal_of("[staging]\n" + key + "=a\n[production]\n" + key + " : b") ==
+    CHECK(refusal_of(std::format("[staging]\n{0}=a\n[production]\n{0} : b", key)) ==
           "lines 2 and 4 give one key different values; keep only one of them");
   Configuration configuration = configured_by("client.id=a\nclient.id = a ");
   REQUIRE(configuration.set("client.id=b").ok());
