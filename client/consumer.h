@@ -79,8 +79,9 @@ class Consumer {
 
   // Commits the position of every assigned partition, or these offsets, each of which is that of
   // the next record to read. The position of a seek counts at once; a partition that is still
-  // looking up where to start is left out. No position passes the records that a loop has left
-  // unfinished, or, inside a loop, the record in hand. Waits up to default.api.timeout.ms.
+  // looking up where to start is left out. A position stops at the records that a loop has left
+  // unfinished, or after the record in hand of a running loop; an offset beyond that gives fix.
+  // Waits up to default.api.timeout.ms.
   // Errors: poll, retry, fix. A partition that does not exist gives fix after 2 s, one whose topic
   // was recreated at once, and the offsets of the others may be committed.
   Status commit();
@@ -102,6 +103,7 @@ class Consumer {
 
   // The arguments of Producer::send_offsets(): the offsets that commit() would commit, and this
   // member. Take both after the poll() whose records are in the transaction, and before the next.
+  // Inside a loop, the positions include the whole batch.
   [[nodiscard]] std::vector<CommittedOffset> positions();
   [[nodiscard]] ConsumerGroupMetadata group_metadata() const;
   // Sends every partition back to its last commit, or else to where it started. Call it after an

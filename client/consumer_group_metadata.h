@@ -33,6 +33,7 @@ class ConsumerGroupMetadata {
   GroupMetadata member_;
   std::map<TopicPartition, Partition> partitions_;
   std::shared_ptr<LoopLog> loops_;
+  std::uint64_t resumed_at_ = 0;  // as Assignment::resumed_at()
   bool is_subscribed_ = false;
   bool commits_automatically_ = false;
   bool commits_stored_offsets_ = false;

@@ -2,53 +2,32 @@
 // before the batch does, so that the rest is not committed. Programs need none of the names here.
 #pragma once
 
-#include <compare>
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
-#include <ranges>
 #include <source_location>
-#include <string_view>
 #include <utility>
 
 namespace fencepost::client {
 
 struct BatchSource;
 
-// One pass over a batch, from the first time that `!=` finds its iterator before the end.
+// One pass over a batch, from the first record that its iterator gives out.
 struct BatchPass {
-  enum class Ending { complete, early, unknown };
-
   // Returns null if the consumer no longer cares about this batch.
   static BatchPass* start(const BatchSource& source, bool is_loop);
   // The iterator must not use the pass after this.
-  void end(Ending ending);
+  void end(bool is_early);
 
-  bool is_loop = false;       // otherwise it may be a search, which only an exception leaves early
-  std::size_t remaining = 0;  // the record in hand, and those after it
-  std::int64_t offset = 0;    // of the record in hand
+  bool is_loop = false;     // otherwise it may be a search, which only an exception leaves early
+  std::size_t index = 0;    // of the record in hand
+  std::int64_t offset = 0;  // likewise
 };
 
-// Whether begin() was called by std::ranges::begin(). Nothing else separates std::ranges::any_of(),
-// which may stop at any record, from a `for` statement with a `break`.
-inline bool is_ranges_call(const std::source_location& caller) {
-  struct Probe {
-    std::source_location caller;
-    constexpr Probe* begin(std::source_location it = std::source_location::current()) {
-      caller = it;
-      return this;
-    }
-  };
-  constexpr std::source_location ranges = [] {
-    Probe probe;
-    return std::ranges::begin(probe)->caller;
-  }();
-  return caller.line() == ranges.line() &&
-         std::string_view(caller.file_name()) == ranges.file_name();
-}
-
-// Only the object that begin() returns follows a loop. A copy is a plain position. A move, as out
-// of std::find_if() or into a view, turns the loop into a search.
+// A range-based `for` calls begin() and end() from one place in the source. Nothing else separates
+// it from a search such as std::ranges::any_of(), which may stop at any record. Only the object
+// that begin() returns follows a pass, or the one that it is moved to; a copy is a plain position.
 template <class Record>
 class LoopIterator {
  public:
@@ -61,24 +40,30 @@ class LoopIterator {
 
   LoopIterator() = default;
   explicit LoopIterator(pointer at) : at_(at) {}
-  LoopIterator(pointer at, pointer end, const BatchSource* source, bool is_loop)
-      : at_(at), watch_{end, source, nullptr, is_loop} {}
+  LoopIterator(pointer at, const BatchSource* source, std::source_location caller)
+      : at_(at), watch_{source, at, std::uint64_t{caller.line()} << 32 | caller.column()} {}
   LoopIterator(const LoopIterator& other) : at_(other.at_) {}
   LoopIterator(LoopIterator&& other) noexcept : at_(other.at_), watch_(other.hand_over()) {}
   LoopIterator& operator=(LoopIterator other) noexcept {
-    end_pass(BatchPass::Ending::unknown);
+    end_pass(false);
     at_ = other.at_;
     watch_ = other.hand_over();
     return *this;
   }
-  ~LoopIterator() { end_pass(BatchPass::Ending::early); }
+  ~LoopIterator() { end_pass(true); }
 
   // It also supplies `[]`, and the comparisons and distances between iterators and pointers.
   operator pointer() const { return at_; }
-  reference operator*() const { return *at_; }
+  reference operator*() const {
+    if (watch_.source != nullptr) note_record();
+    return *at_;
+  }
   pointer operator->() const { return at_; }
   bool operator!=(const LoopIterator& other) const {
-    if (watch_.source != nullptr && other.at_ == watch_.end) note_position();
+    if (watch_.source != nullptr) {
+      watch_.is_loop = watch_.place != 0 && watch_.place == other.watch_.place;
+      if (at_ == other.at_) end_pass(false);
+    }
     return at_ != other.at_;
   }
 
@@ -97,26 +82,27 @@ class LoopIterator {
 
  private:
   struct Watch {
-    pointer end = nullptr;
     const BatchSource* source = nullptr;  // null if this is a plain position
+    pointer first = nullptr;
+    std::uint64_t place = 0;  // the line and column of the call that made it
     BatchPass* pass = nullptr;
     bool is_loop = false;
   };
 
-  void note_position() const {
-    if (at_ == watch_.end) return end_pass(BatchPass::Ending::complete);
+  void note_record() const {
     if (watch_.pass == nullptr) watch_.pass = BatchPass::start(*watch_.source, watch_.is_loop);
-    if (watch_.pass == nullptr) return end_pass(BatchPass::Ending::unknown);
-    watch_.pass->remaining = static_cast<std::size_t>(watch_.end - at_);
+    if (watch_.pass == nullptr) return end_pass(false);
+    watch_.pass->index = static_cast<std::size_t>(at_ - watch_.first);
     watch_.pass->offset = at_->offset;
   }
-  void end_pass(BatchPass::Ending ending) const {
-    if (BatchPass* const pass = std::exchange(watch_, {}).pass) pass->end(ending);
+  void end_pass(bool is_early) const {
+    if (BatchPass* const pass = std::exchange(watch_, {}).pass) pass->end(is_early);
   }
+  // A macro's arguments share their place too, but a `for` never moves its iterator.
   Watch hand_over() {
-    watch_.is_loop = false;
     if (watch_.pass != nullptr) watch_.pass->is_loop = false;
-    return std::exchange(watch_, {});
+    const Watch old = std::exchange(watch_, {});
+    return {.source = old.source, .first = old.first, .pass = old.pass};
   }
 
   pointer at_ = nullptr;

@@ -128,6 +128,8 @@ class Producer {
   // Errors: fix; close; abort, also if the group has moved on or a partition is not this member's
   // any more. Then call abort() and Consumer::rewind(), and discard what was computed from the
   // records. Positions that rest on an outdated offset, as from before init(), give abort.
+  // After a rewind of polled records, it gives fix unless a poll came before this transaction's
+  // output.
   Status send_offsets(const std::vector<CommittedOffset>& offsets,
                       const ConsumerGroupMetadata& group);
   // Flushes and commits. After abort or fix, nothing is committed: call abort(). After close,

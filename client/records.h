@@ -58,9 +58,10 @@ struct PartitionEnd {
 
 // The records of one poll, in offset order within each partition. They stay valid until the batch
 // is polled into again or destroyed, even if it is moved or the consumer is closed.
-// If a `for` over the batch ends early, the record in hand and those after it are unfinished, until
-// that thread has looped to the end. They come again, or their transaction's commit returns fix.
-// The client does not follow indexes, and follows algorithms and views only up to an exception.
+// If a thread's last range-based `for` over the batch ends early, the record in hand and those
+// after it are unfinished. They come again, and a commit that would include them returns fix. The
+// client does not follow indexes, and follows iterators, algorithms and views only up to an
+// exception.
 class Batch {
  public:
   using Iterator = LoopIterator<ConsumedRecord>;  // contiguous; it converts to a pointer
@@ -71,9 +72,11 @@ class Batch {
 
   [[nodiscard]] Iterator begin(
       std::source_location caller = std::source_location::current()) const {
-    return {records_.data(), end(), source_.get(), !is_ranges_call(caller)};
+    return {records_.data(), source_.get(), caller};
   }
-  [[nodiscard]] Iterator end() const { return Iterator(records_.data() + records_.size()); }
+  [[nodiscard]] Iterator end(std::source_location caller = std::source_location::current()) const {
+    return {records_.data() + records_.size(), nullptr, caller};
+  }
   // Lets all of this batch be committed, even if a loop leaves it early. Thread-safe.
   void skip_rest() const;
   [[nodiscard]] std::size_t size() const { return records_.size(); }

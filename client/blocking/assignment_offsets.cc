@@ -47,15 +47,18 @@ bool Assignment::has_open_batch() const {
   });
 }
 
-void Assignment::exclude_unfinished(std::vector<CommittedOffset>& offsets) const {
-  const LoopLog::Partitions unfinished = loops_->unfinished();
-  if (unfinished.empty()) return;
+std::vector<CommittedOffset> Assignment::finished_part(std::vector<CommittedOffset> offsets,
+                                                       bool is_explicit) const {
   for (CommittedOffset& offset : offsets) {
-    const auto it = unfinished.find(find(offset.partition)->checkpoint.get());
-    if (it == unfinished.end() || offset.offset <= it->second.offset) continue;
-    offset.offset = it->second.offset;
+    const Partition* partition = find(offset.partition);
+    if (partition == nullptr) continue;
+    if (is_explicit) loops_->note_offset(*partition->checkpoint, offset.offset);
+    const std::optional<std::int64_t> first = loops_->first_unfinished(*partition->checkpoint);
+    if (offset.offset <= first.value_or(offset.offset)) continue;
+    offset.offset = *first;
     offset.leader_epoch = -1;
   }
+  return offsets;
 }
 
 // A stored offset, or a commit within the batch, says how far the application has got.
@@ -73,9 +76,8 @@ void Assignment::exclude_open_batch(std::vector<CommittedOffset>& offsets) const
 
 // A transaction refuses a consumer that commits automatically, so claimed records have no output.
 std::vector<CommittedOffset> Assignment::automatic_offsets() {
-  std::vector<CommittedOffset> offsets = positions(false);
+  std::vector<CommittedOffset> offsets = finished_part(positions(false), false);
   exclude_open_batch(offsets);
-  exclude_unfinished(offsets);
   std::erase_if(offsets, [this](const CommittedOffset& it) {
     const Partition& partition = *find(it.partition);
     const bool is_floor_unknown = partition.start == Start::committed;

@@ -1,15 +1,8 @@
 #include "client/blocking/bound_consumer.h"
 
+#include "client/blocking/statuses.h"
+
 namespace fencepost::client {
-
-namespace {
-
-Problem voided_records() {
-  return wrong_call("the records that were polled before abort() or rewind() are void",
-                    "call abort(), and poll before you send or commit: the records come again");
-}
-
-}  // namespace
 
 Failure BoundConsumer::bind(bool begins) {
   has_begun_ = begins;
@@ -18,8 +11,7 @@ Failure BoundConsumer::bind(bool begins) {
   return receiver_->join_transaction();
 }
 
-Failure BoundConsumer::take_offsets(std::uint64_t first_output, std::uint64_t last_abort,
-                                    std::vector<CommittedOffset>& offsets,
+Failure BoundConsumer::take_offsets(std::uint64_t last_abort, std::vector<CommittedOffset>& offsets,
                                     ConsumerGroupMetadata& group) const {
   const Lock lock = monitor_->enter();
   if (monitor_->is_closed() || monitor_->is_nested())
@@ -40,8 +32,6 @@ Failure BoundConsumer::take_offsets(std::uint64_t first_output, std::uint64_t la
   if (assignment.interruptions() != interruptions_)
     return Problem{Scope::transaction, Cause::rebalanced,
                    "the consumer lost its group session, or was rewound, during the transaction"};
-  if ((first_output != 0 ? first_output : assignment.last_poll()) < assignment.resumed_at())
-    return voided_records();
   for (const CommittedOffset& it : offsets) {
     const Checkpoint::Work work = assignment.find(it.partition)->checkpoint->state().work;
     if (!work.is_uncommitted()) continue;

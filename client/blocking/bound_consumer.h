@@ -20,10 +20,10 @@ class BoundConsumer {
   Failure bind(bool begins);
   void end() { has_begun_ = false; }
   [[nodiscard]] bool has_begun() const { return has_begun_; }
-  // The arguments of Sender::send_offsets(), or why the transaction must not commit. The events are
-  // of its first record, or 0, and of the producer's last abort().
-  Failure take_offsets(std::uint64_t first_output, std::uint64_t last_abort,
-                       std::vector<CommittedOffset>& offsets, ConsumerGroupMetadata& group) const;
+  // The arguments of Sender::send_offsets(), or why the transaction must not commit. The event is
+  // that of the producer's last abort().
+  Failure take_offsets(std::uint64_t last_abort, std::vector<CommittedOffset>& offsets,
+                       ConsumerGroupMetadata& group) const;
   // Outside a transaction, it does nothing unless records are uncommitted.
   void rewind() const;
   [[nodiscard]] bool is_closed() const;

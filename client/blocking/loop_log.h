@@ -46,15 +46,14 @@ class LoopLog {
 
   // Loops that start from now on do not count for the batches of polls before this event.
   void finish_batches(std::uint64_t poll) { first_open_poll_ = poll; }
-  // A commit from inside a loop says that the record in hand is finished.
-  void finish_record_in_hand() const;
   // Returns what the loops that were left early have not finished, and forgets them.
   Partitions take_left();
-  // The same without forgetting, and also for the loops in which this thread is now.
-  [[nodiscard]] Partitions unfinished() const;
+  // The same for one partition without forgetting, and also for the loops that this thread is in.
+  [[nodiscard]] std::optional<std::int64_t> first_unfinished(const Checkpoint& checkpoint) const;
   // The application has said where this partition continues, whatever its loops so far have done.
   void note_seek(const Checkpoint& checkpoint);
-  // The application has named this offset. If the record before it is in hand, that is finished.
+  // The application commits this offset. That finishes the record in hand if the offset passes it,
+  // but after the loop only if it is the next one.
   void note_offset(Checkpoint& checkpoint, std::int64_t offset) const;
 
  private:
@@ -67,9 +66,12 @@ class LoopLog {
     std::set<const Checkpoint*> sought;
 
     [[nodiscard]] bool is_left() const { return log == nullptr; }
+    [[nodiscard]] bool is_like(const Pass& it) const {
+      return source == it.source && thread == it.thread;
+    }
     // They begin with the run of the record in hand.
     [[nodiscard]] std::span<const BatchSource::Run> open_runs() const;
-    void add_unfinished(Partitions& partitions) const;
+    void add_unfinished(Partitions& partitions, const Checkpoint* only = nullptr) const;
   };
 
   // Whether it was left early, or is a loop in which this thread is now.
@@ -80,7 +82,7 @@ class LoopLog {
   const std::shared_ptr<Monitor> monitor_;
   std::atomic<std::uint64_t> first_open_poll_ = 0;
   mutable std::mutex mutex_;
-  std::list<Pass> passes_;  // at most one that is left for each batch and thread
+  std::list<Pass> passes_;
 };
 
 }  // namespace fencepost::client

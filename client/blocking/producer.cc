@@ -43,9 +43,8 @@ struct Producer::State {
     std::vector<CommittedOffset> offsets;
     ConsumerGroupMetadata group;
     const BoundConsumer source = *consumer;
-    const std::uint64_t first_output = sender.first_output();
     lock.unlock();
-    const Failure refusal = source.take_offsets(first_output, last_abort, offsets, group);
+    const Failure refusal = source.take_offsets(last_abort, offsets, group);
     lock.lock();
     if (refusal) sender.note_failure(*refusal);
     // commit() reports its failure.
@@ -62,15 +61,20 @@ struct Producer::State {
   }
 
   // With two consumers, abort() could not tell whose batch the application has dropped.
-  Failure may_bind(const BoundConsumer& source) {
+  Failure bind(BoundConsumer source, bool begins) {
     Lock lock = enter();
-    if (!consumer || consumer->is_same(source) || !lock.owns_lock()) return {};
-    const BoundConsumer other = *consumer;
+    if (!lock.owns_lock()) return runtime.failure();
+    const std::optional<BoundConsumer> other = consumer;
     lock.unlock();
-    if (other.is_closed()) return {};
-    return wrong_call("the producer is bound to another consumer",
-                      "give each consumer a producer of its own, or use begin(), send_offsets() "
-                      "and rewind() for all of them");
+    if (other && !other->is_same(source) && !other->is_closed())
+      return wrong_call("the producer is bound to another consumer",
+                        "give each consumer a producer of its own, or use begin(), send_offsets() "
+                        "and rewind() for all of them");
+    Failure failure = source.bind(begins);
+    lock.lock();
+    if (!failure) failure = begins ? sender.begin(lock) : sender.init(lock);
+    if (!sender.is_open() || (begins && !failure)) consumer = std::move(source);
+    return failure;
   }
 
   void rewind_consumer(Lock& lock) {
@@ -159,13 +163,7 @@ Status Producer::init() {
 }
 
 Status Producer::init(Consumer& consumer) {
-  BoundConsumer source = consumer.bind();
-  if (const Failure misuse = state_->may_bind(source)) return state_->runtime.report(misuse);
-  Failure failure = source.bind(false);
-  Lock lock = state_->enter();
-  if (!failure && !state_->sender.is_open()) state_->consumer = std::move(source);
-  if (!failure) failure = state_->sender.init(lock);
-  return state_->runtime.report(failure);
+  return state_->runtime.report(state_->bind(consumer.bind(), false));
 }
 
 Status Producer::begin() {
@@ -176,13 +174,7 @@ Status Producer::begin() {
 }
 
 Status Producer::begin(Consumer& consumer) {
-  BoundConsumer source = consumer.bind();
-  if (const Failure misuse = state_->may_bind(source)) return state_->runtime.report(misuse);
-  Failure failure = source.bind(true);
-  Lock lock = state_->enter();
-  if (!failure) failure = state_->sender.begin(lock);
-  if (!failure || !state_->sender.is_open()) state_->consumer = std::move(source);
-  return state_->runtime.report(failure);
+  return state_->runtime.report(state_->bind(consumer.bind(), true));
 }
 
 Status Producer::send_offsets(const std::vector<CommittedOffset>& offsets,

@@ -87,6 +87,8 @@ class Receiver {
   [[nodiscard]] Committer::Member member() const;
   // Checks offsets of the application, and adds the ids of the topics that it has read.
   [[nodiscard]] Failure adopt(std::span<CommittedOffset> offsets) const;
+  // The same, and fails if they pass a record that a loop has not finished.
+  Failure may_commit(std::vector<CommittedOffset>& offsets);
   [[nodiscard]] Failure may_commit_positions(bool is_automatic = false) const;
   [[nodiscard]] Failure needs_group(const char* call) const;
 

@@ -1,5 +1,6 @@
 // Which offsets a Receiver commits, and as which member.
 #include "client/blocking/receiver.h"
+#include "client/blocking/statuses.h"
 
 namespace fencepost::client {
 
@@ -78,11 +79,7 @@ std::vector<CommittedOffset> Receiver::positions() {
 }
 
 std::vector<CommittedOffset> Receiver::reached_positions() {
-  std::vector<CommittedOffset> offsets = positions();
-  if (subscription_ == nullptr || !subscription_->in_callback)
-    assignment_.loops()->finish_record_in_hand();
-  assignment_.exclude_unfinished(offsets);
-  return offsets;
+  return assignment_.finished_part(positions(), !subscription_ || !subscription_->in_callback);
 }
 
 bool Receiver::is_amid_batch() const {
@@ -98,14 +95,20 @@ void Receiver::abandon_batch(bool has_thrown) {
                            "committed, and comes again");
 }
 
-Failure Receiver::commit(Lock& lock, std::vector<CommittedOffset> offsets) {
+Failure Receiver::may_commit(std::vector<CommittedOffset>& offsets) {
   if (Failure failure = adopt(offsets)) return failure;
+  const auto passing = std::ranges::mismatch(offsets, assignment_.finished_part(offsets, true)).in1;
+  return passing == offsets.end() ? Failure() : unfinished_loop(passing->partition);
+}
+
+Failure Receiver::commit(Lock& lock, std::vector<CommittedOffset> offsets) {
+  if (Failure failure = may_commit(offsets)) return failure;
   return await_commit(lock, offsets, runtime_.now() + settings_.api_timeout);
 }
 
 Failure Receiver::commit_async(std::optional<std::vector<CommittedOffset>> offsets,
                                CommitCallback callback) {
-  if (Failure failure = offsets ? adopt(*offsets) : may_commit_positions()) return failure;
+  if (Failure failure = offsets ? may_commit(*offsets) : may_commit_positions()) return failure;
   commits_.add_async(offsets ? std::move(*offsets) : reached_positions(), member(),
                      std::move(callback));
   return {};
@@ -198,6 +201,7 @@ ConsumerGroupMetadata Receiver::group_metadata() const {
                              partition.delivered_topic_id, partition.checkpoint};
   }
   group.loops_ = assignment_.loops();
+  group.resumed_at_ = assignment_.resumed_at();
   group.commits_automatically_ = settings_.auto_commit_interval.has_value();
   group.commits_stored_offsets_ = settings_.commits_stored_offsets;
   group.is_amid_batch_ = is_amid_batch();

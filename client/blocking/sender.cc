@@ -218,7 +218,7 @@ Failure Sender::commit(Lock& lock, const Meanwhile& meanwhile) {
     runtime_.monitor()->notify();
   }
   if (is_open_ && transaction_.has_unstored_input && transaction_.offsets.empty() &&
-      first_output() != 0)
+      transaction_.first_output != 0)
     note_failure(
         wrong_call("the transaction has no offsets: with enable.auto.offset.store=false, "
                    "positions() has only those of store_offset()",

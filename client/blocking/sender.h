@@ -3,7 +3,6 @@
 #pragma once
 
 #include <functional>
-#include <set>
 #include <vector>
 
 #include "client/blocking/delivery_reports.h"
@@ -43,8 +42,6 @@ class Sender {
 
   [[nodiscard]] bool is_open() const { return is_open_; }
   [[nodiscard]] bool is_step_running() const { return is_step_running_; }
-  // The event of the open transaction's first record, or 0.
-  [[nodiscard]] std::uint64_t first_output() const { return transaction_.first_output; }
   Runtime& runtime() { return runtime_; }
   DeliveryReports& reports() { return reports_; }
   void add_to(Statistics& statistics) const;
@@ -55,11 +52,11 @@ class Sender {
     TopicPartition partition;
     Checkpoint::Position position;
     std::shared_ptr<Checkpoint> checkpoint;
+    std::shared_ptr<LoopLog> loops;
   };
   struct Contents {
-    std::uint64_t first_output = 0;
+    std::uint64_t first_output = 0;  // an event
     std::vector<PartitionOffset> offsets = {};
-    std::set<std::shared_ptr<LoopLog>> loops = {};  // of their consumers
     bool has_unstored_input = false;  // send_offsets() got nothing, for lack of store_offset()
   };
 

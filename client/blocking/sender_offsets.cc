@@ -55,6 +55,9 @@ Failure Sender::send_offsets(Lock& lock, std::vector<CommittedOffset> offsets,
   if (!is_open_) return failure;
   GroupMetadata member = group.member();
   if (!failure) failure = adopt(offsets, group, member);
+  const std::uint64_t output = transaction_.first_output;
+  if (!failure && group.resumed_at_ > (output != 0 ? output : runtime_.host().event_number()))
+    failure = voided_records();
   if (!failure && group.is_amid_batch_) failure = unfinished_batch();
   if (!failure && producer_.may_commit_offsets_late())
     failure = Problem{
@@ -62,10 +65,10 @@ Failure Sender::send_offsets(Lock& lock, std::vector<CommittedOffset> offsets,
         "an earlier TxnOffsetCommit got no response, and could still replace these offsets"};
   if (!failure) {
     std::vector<PartitionOffset> unfenced;
-    transaction_.loops.insert(group.loops_);
     for (const CommittedOffset& it : offsets) {
       const std::shared_ptr<Checkpoint>& checkpoint = group.partitions_.at(it.partition).checkpoint;
-      transaction_.offsets.push_back({it.partition, {it.offset, it.leader_epoch}, checkpoint});
+      transaction_.offsets.push_back(
+          {it.partition, {it.offset, it.leader_epoch}, checkpoint, group.loops_});
       checkpoint->stage(it.offset);
       group.loops_->note_offset(*checkpoint, it.offset);
       if (checkpoint->needs_check(fence_event_)) unfenced.push_back(transaction_.offsets.back());
@@ -147,21 +150,10 @@ asio::awaitable<ProducerOutcome> Sender::read_group(std::string group_id,
 
 // The record in hand may have none, some or all of its output in the transaction.
 Failure Sender::check_loops() const {
-  LoopLog::Partitions unfinished;
-  for (const std::shared_ptr<LoopLog>& it : transaction_.loops) {
-    it->finish_record_in_hand();
-    unfinished.merge(it->unfinished());
-  }
-  for (const PartitionOffset& it : transaction_.offsets) {
-    const auto found = unfinished.find(it.checkpoint.get());
+  for (const PartitionOffset& it : transaction_.offsets)
     if (it.checkpoint->state().work.is_in_doubt ||
-        (found != unfinished.end() && found->second.offset < it.position.offset))
-      return wrong_call(
-          "a loop has not finished its records of " + to_string(it.partition) +
-              ", so the transaction cannot commit",
-          "abort it; let the loop reach the end before the commit, or call Batch::skip_rest() to "
-          "drop the rest");
-  }
+        it.position.offset > it.loops->first_unfinished(*it.checkpoint).value_or(INT64_MAX))
+      return unfinished_loop(it.partition);
   return {};
 }
 

@@ -44,6 +44,19 @@ Status status_of(const Failure& failure) {
               (failure->remedy ? failure->remedy : usual_advice(next))};
 }
 
+Problem voided_records() {
+  return wrong_call("the records that were polled before abort() or rewind() are void",
+                    "call abort(), and poll before you send or commit: the records come again");
+}
+
+Problem unfinished_loop(const TopicPartition& partition) {
+  return wrong_call("the commit would include records of " + to_string(partition) +
+                        " that a loop has not finished, so nothing is committed",
+                    "commit after the loop has reached its end; if you leave it early, abort the "
+                    "transaction, seek to the unprocessed records, or drop them with "
+                    "Batch::skip_rest()");
+}
+
 Problem seek_behind_commit(const TopicPartition& partition, std::int64_t committed) {
   return wrong_call("a consumer in transactions cannot seek behind offset " +
                         std::to_string(committed) + " of " + to_string(partition) +

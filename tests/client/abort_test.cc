@@ -49,9 +49,24 @@ TEST_CASE_METHOD(AbortScene, "A transaction after an abort needs a poll first", 
   });
 }
 
+TEST_CASE_METHOD(AbortScene, "Named offsets do not commit void records either", "[abort]") {
+  const bool has_offsets_first = GENERATE(false, true);
+  play([&] {
+    LoopInstance it = holding_second_batch();
+    must(it.abort());
+    must(it.producer.begin());
+    if (!has_offsets_first) must(it.send());
+    CHECK(it.producer.send_offsets({{one_0, 4}}, it.consumer.group_metadata()).next ==
+          NextStep::fix);
+    CHECK(it.producer.commit().next == NextStep::fix);
+    must(it.abort());
+    CHECK(copies_after(it) == numbers_below(6));
+  });
+}
+
 TEST_CASE_METHOD(AbortScene, "Nothing skips a batch that an abort has voided", "[abort]") {
   const std::string next =
-      GENERATE("poll", "poll in a transaction", "plain commit", "send_offsets", "new producer");
+      GENERATE("poll", "poll in a transaction", "plain commit", "new producer");
   CAPTURE(next);
   play([&] {
     LoopInstance it = holding_second_batch();
@@ -60,11 +75,6 @@ TEST_CASE_METHOD(AbortScene, "Nothing skips a batch that an abort has voided", "
       must(it.begin()), it.poll(), must(it.send()), must(it.producer.commit());
     if (next == "plain commit") must(it.consumer.commit());
     if (next == "new producer") it.producer = Producer(loop_options());
-    if (next == "send_offsets") {
-      must(it.producer.begin());
-      must(it.producer.send_offsets(it.consumer.positions(), it.consumer.group_metadata()));
-      must(it.producer.commit());
-    }
     CHECK(copies_after(it) == numbers_below(6));
     CHECK_THAT(warnings, Catch::Contains("polled records were in no transaction"));
   });

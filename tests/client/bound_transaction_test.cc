@@ -59,7 +59,7 @@ TEST_CASE_METHOD(LoopScene, "After an abort, the first uncommitted record comes 
       if (round == 0 || dice.one_in(3)) seek();
       std::int64_t first = std::min(position, voided);
       must(it.begin());
-      for (int polls = dice.between(0, 3); polls > 0; --polls) {
+      for (int polls = dice.between(voided == INT64_MAX ? 0 : 1, 3); polls > 0; --polls) {
         it.poll();
         REQUIRE(it.batch[0].offset == position);
         voided = first = std::min(first, position);

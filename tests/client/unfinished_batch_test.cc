@@ -43,10 +43,6 @@ const std::map<std::string, Use> ways_to_leave{
     {"exception", caught([](const Batch& batch) {
        for (const ConsumedRecord& it : batch) fail_at_two(it);
      })},
-    {"iterators",
-     [](const Batch& batch) {
-       for (auto it = batch.begin(); it != batch.end() && !is_two(*it);) it++;
-     }},
     {"second loop", [](const Batch& batch) { loop_to_end(batch), break_at_two(batch); }},
     {"then an algorithm",
      [](const Batch& batch) {
@@ -91,6 +87,14 @@ const std::map<std::string, Use> ways_to_finish{
        CHECK(!std::ranges::none_of(batch, is_two));
        CHECK((std::ranges::find_if(batch, is_two) != batch.end()));
        CHECK(std::ranges::distance(batch | std::views::take_while(std::not_fn(is_two))) == 2);
+     }},
+    {"iterators",
+     [](const Batch& batch) {
+       const auto is_same = [](auto& one, auto& other) { return one.offset == other.offset; };
+       const bool has_two = std::ranges::any_of(batch.begin(), batch.end(), is_two);
+       CHECK((has_two && batch.begin() != batch.end()));
+       CHECK(!std::equal(batch.begin(), batch.end(), batch.begin() + 1, batch.end(), is_same));
+       for (auto it = batch.begin(); it != batch.end() && !is_two(*it);) it++;
      }},
     {"search, then loop", [](const Batch& batch) { break_at_two(batch), loop_to_end(batch); }},
     {"search inside a loop",
@@ -222,6 +226,37 @@ TEST_CASE_METHOD(BatchScene, "A commit inside a loop ends at the record in hand"
       CHECK(group_offset() == record.offset + 1);
       if (is_two(record)) break;
     }
+    CHECK(read(it.consumer) == Strings{"3"});
+  });
+}
+
+TEST_CASE_METHOD(BatchScene, "Searches and iterators do not hold a commit back", "[batch]") {
+  play([&] {
+    LoopInstance it = holding({});
+    const auto first = it.batch.begin();
+    const auto last = it.batch.end();
+    if (first != last) REQUIRE((*first).offset == 0);
+    break_at_two(it.batch);
+    for (const ConsumedRecord& record : it.batch) {
+      break_at_two(it.batch);
+      must(it.consumer.commit());
+      CHECK(group_offset() == record.offset + 1);
+    }
+    CHECK(read(it.consumer).empty());
+  });
+}
+
+TEST_CASE_METHOD(BatchScene, "A named offset cannot pass an unfinished record", "[batch]") {
+  play([&] {
+    LoopInstance it = holding({});
+    for (const ConsumedRecord& record : it.batch) {
+      check_refusal(it.consumer.commit(it.consumer.positions()));
+      if (is_two(record)) break;
+      must(it.consumer.commit({{one_0, record.offset + 1}}));
+    }
+    check_refusal(it.consumer.commit_async({{one_0, 4}}));
+    CHECK(group_offset() == 2);
+    must(it.consumer.commit({{one_0, 3}}));
     CHECK(read(it.consumer) == Strings{"3"});
   });
 }
