@@ -68,7 +68,8 @@ class Consumer {
   // assignment, or while an ACL is missing; close if the group has refused this member for another
   // reason. Call it at least every max.poll.interval.ms, or the group moves the partitions.
   // The call says that the previous batch is processed, so enable.auto.commit may commit that,
-  // apart from the records that a loop has left unfinished, which come again.
+  // apart from the records that a loop has left unfinished, which come again. It returns fix
+  // once after a refused seek, and after a second `break` at the same record.
   Status poll(Batch& batch, std::chrono::milliseconds timeout);
   // Makes the current or the next poll() return now. Thread-safe, but not for a signal handler.
   void wake();

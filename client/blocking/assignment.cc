@@ -79,7 +79,8 @@ Failure Assignment::seek(Partition& partition, Start start, std::int64_t offset,
   if (is_transactional_ && !is_replay && start != Start::latest)
     if (const auto committed =
             partition.checkpoint->passed_commit(std::max<std::int64_t>(offset, 0)))
-      return seek_behind_commit(id, *committed);
+      return refusal_ = seek_behind_commit(id, *committed);
+  if (is_replay) refusal_.reset();
   move(partition, start, offset);
   const std::int64_t end = start == Start::earliest ? earliest_timestamp : latest_timestamp;
   partition.checkpoint->note_seek(start == Start::known ? offset : end, is_replay);
@@ -177,6 +178,7 @@ void Assignment::note_taken(Partition& partition, Checkpoint::Position from, Bat
 }
 
 Failure Assignment::drain(BatchWriter& batch) {
+  if (refusal_) return std::exchange(refusal_, std::nullopt);
   while (!ready_.empty() && !batch.is_full()) {
     const Pointer partition = ready_.front();
     follow_topic(*partition);

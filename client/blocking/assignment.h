@@ -35,6 +35,7 @@ class Assignment {
     Instant at{};
     std::optional<Instant> awaited_since = {};  // while there is a backlog
     std::int64_t last_batch = -1;               // its first offset
+    std::int64_t left_at = -1;                  // the record in hand of the last loop that was left
     std::int64_t furthest = -1;                 // position
     std::int64_t repeats = 0;  // batches since `at` that got no further than the one before
     bool has_unread = false;   // at the last review
@@ -122,7 +123,7 @@ class Assignment {
   void note_poll();
   [[nodiscard]] std::uint64_t last_poll() const { return last_poll_; }
 
-  [[nodiscard]] bool has_news() const { return !ready_.empty(); }
+  [[nodiscard]] bool has_news() const { return !ready_.empty() || refusal_; }
   // Takes records of the partitions in turn. A problem is returned only with an empty batch.
   Failure drain(BatchWriter& batch);
 
@@ -211,6 +212,9 @@ class Assignment {
   std::deque<Pointer> ready_;
   std::uint64_t interruptions_ = 0;
   std::optional<TopicPartition> orphaned_;
+  // Of a seek or a loop, for the next drain(). A program that ignores a refused seek, as in
+  // on_assigned, would otherwise take new records for the old ones.
+  Failure refusal_;
   std::map<TopicPartition, Stranded> stranded_;
   // Those that ask the group at the next poll, unless they have made more moves than this.
   std::vector<std::pair<Pointer, std::uint64_t>> stuck_;

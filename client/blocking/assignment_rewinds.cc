@@ -59,15 +59,20 @@ void Assignment::return_to_unfinished() {
   for (const auto& [id, partition] : partitions_) {
     const auto found = unfinished.find(partition->checkpoint.get());
     if (found == unfinished.end() || follow_topic(*partition)) continue;
-    const auto [offset, is_in_hand] = found->second;
+    const auto [offset, is_in_hand, has_thrown] = found->second;
     partition->checkpoint->note_unfinished(offset);
     partition->rewound_end = std::max(partition->rewound_end, offset + 1);
     move(*partition, Start::known, offset);
-    // A record that keeps failing must neither flood the broker nor starve the other partitions.
-    if (is_in_hand && offset == partition->progress.last_batch)
-      partition->not_before = runtime_.now() + settings_.membership.retry_backoff;
     if (is_in_hand || first.empty())
       first = "offset " + std::to_string(offset) + " of " + to_string(id);
+    if (!is_in_hand || std::exchange(partition->progress.left_at, offset) != offset) continue;
+    // A record that keeps failing must neither flood the broker nor starve the other partitions.
+    partition->not_before = runtime_.now() + settings_.membership.retry_backoff;
+    // Without an exception, the loop may well have handled it each time.
+    if (!has_thrown)
+      refusal_ = wrong_call("a loop has twice left its batch at " + first,
+                            "seek to that record to get it again, or past it if it is finished; if "
+                            "the whole batch is, call Batch::skip_rest()");
   }
   if (!first.empty())
     runtime_.cluster().warn("unfinished batch",

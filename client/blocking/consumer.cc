@@ -60,7 +60,8 @@ struct Consumer::State {
     if (start == Assignment::Start::known && offset < 0)
       return runtime.report(wrong_call("the offset " + std::to_string(offset) + " is negative",
                                        "use seek_to_beginning() or seek_to_end()"));
-    return change(id, [&](auto& it) { return receiver.seek(it, start, offset, is_replay); });
+    return change(
+        id, [&](auto& it) { return receiver.assignment().seek(it, start, offset, is_replay); });
   }
   Status set_paused(const TopicPartition& id, bool is_paused) {
     return change(id, [is_paused](Assignment::Partition& it) {

@@ -29,11 +29,11 @@ void BatchPass::end(bool is_early) {
   const std::shared_ptr<LoopLog> log = self.log;
   const std::lock_guard lock(log->mutex_);
   self.log.reset();
+  self.has_thrown = std::uncaught_exceptions() > self.exceptions;
   const auto encloses = [&self](auto& it) {
     return it.is_like(self) && it.is_loop && !it.is_left();
   };
-  if (!is_early || (!is_loop && std::uncaught_exceptions() <= self.exceptions) ||
-      std::ranges::any_of(log->passes_, encloses))
+  if (!is_early || (!is_loop && !self.has_thrown) || std::ranges::any_of(log->passes_, encloses))
     log->passes_.remove_if([&self](const auto& it) { return &it == &self; });
 }
 
@@ -52,7 +52,7 @@ void LoopLog::Pass::add_unfinished(Partitions& partitions, const Checkpoint* onl
     if (sought.contains(run.checkpoint.get()) || (only && only != run.checkpoint.get())) continue;
     const std::optional<std::int64_t> first = run.checkpoint->first_unfinished(rest);
     if (!first) continue;
-    const Unfinished found{*first, has_record_in_hand && *first == offset};
+    const Unfinished found{*first, has_record_in_hand && *first == offset, has_thrown};
     Unfinished& lowest = partitions.try_emplace(run.checkpoint.get(), found).first->second;
     if (found.offset < lowest.offset) lowest = found;
   }

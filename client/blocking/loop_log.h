@@ -39,6 +39,7 @@ class LoopLog {
   struct Unfinished {
     std::int64_t offset = 0;  // the first of its partition
     bool is_in_hand = false;  // the loop has stopped at this record
+    bool has_thrown = false;
   };
   using Partitions = std::map<const Checkpoint*, Unfinished>;
 
@@ -63,6 +64,7 @@ class LoopLog {
     std::shared_ptr<const BatchSource> source;
     const CallingThread* thread = nullptr;
     int exceptions = std::uncaught_exceptions();
+    bool has_thrown = false;
     std::set<const Checkpoint*> sought;
 
     [[nodiscard]] bool is_left() const { return log == nullptr; }

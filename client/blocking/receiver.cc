@@ -203,7 +203,7 @@ bool Receiver::may_deliver() const {
 }
 
 bool Receiver::has_news() const {
-  return is_woken_ || commits_.has_due_callback() || refused_seek_ || may_deliver() ||
+  return is_woken_ || commits_.has_due_callback() || may_deliver() ||
          (subscription_ != nullptr && (subscription_->has_news() || subscription_->denial));
 }
 
@@ -266,7 +266,6 @@ Failure Receiver::poll(Lock& lock, BatchWriter& writer, Duration timeout) {
       if (it->end) return end_of(*it);
       if (it->denial) return std::exchange(it->denial, std::nullopt);
     }
-    if (refused_seek_) return std::exchange(refused_seek_, std::nullopt);
     if (std::exchange(is_woken_, false)) return {};
     commit_if_due();
     if (Failure failure = may_deliver() ? assignment_.drain(writer) : Failure();
@@ -290,14 +289,6 @@ Failure Receiver::read_ahead(Lock& lock, BatchWriter& writer,
       return failure;
   }
   return {};
-}
-
-// A program that ignores the error, as in on_assigned, would take new records for the old ones.
-Failure Receiver::seek(Assignment::Partition& partition, Assignment::Start start,
-                       std::int64_t offset, bool is_replay) {
-  Failure failure = assignment_.seek(partition, start, offset, is_replay);
-  if (failure || is_replay) refused_seek_ = failure;
-  return failure;
 }
 
 void Receiver::wake() {

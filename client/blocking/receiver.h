@@ -29,9 +29,6 @@ class Receiver {
   // Takes records for the next poll() until `is_over`, and serves no rebalance.
   Failure read_ahead(Lock& lock, BatchWriter& writer, const std::function<bool()>& is_over);
   void wake();
-  // As Assignment::seek(). The next poll() repeats its error, unless a replay comes first.
-  Failure seek(Assignment::Partition& partition, Assignment::Start start, std::int64_t offset,
-               bool is_replay);
   // Whether poll() has something to do now.
   [[nodiscard]] bool needs_poll() const;
   // Makes the monitor look at needs_poll() when time alone changes it.
@@ -99,7 +96,6 @@ class Receiver {
   CommitQueue commits_{runtime_, committer_, assignment_};
   std::shared_ptr<Subscription> subscription_;
   std::optional<Instant> auto_commit_at_;
-  Failure refused_seek_;
   Instant polled_at_ = runtime_.now();
   std::shared_ptr<std::atomic<bool>> must_rejoin_ = std::make_shared<std::atomic<bool>>(false);
   bool has_thrown_ = false;

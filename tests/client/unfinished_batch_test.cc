@@ -305,14 +305,30 @@ TEST_CASE_METHOD(BatchScene, "A record that always fails holds up only its parti
     const std::string stuck(it.batch[0].topic);
     int others = 0;
     int attempts = 0;
-    for (const Instant end = now() + 20s; now() < end; must(it.consumer.poll(it.batch, 100ms)))
-      for (const ConsumedRecord& record : it.batch) {
-        if (record.topic == stuck && is_two(record) && ++attempts > 0) break;
-        others += record.topic != stuck ? 1 : 0;
+    for (const Instant end = now() + 20s; now() < end; must(it.consumer.poll(it.batch, 100ms))) {
+      try {
+        for (const ConsumedRecord& record : it.batch)
+          record.topic == stuck ? fail_at_two(record) : void(++others);
+      } catch (const std::runtime_error&) {
+        ++attempts;
       }
+    }
     CHECK(others == 4);
     CHECK((attempts > 150 && attempts < 250));  // one in 100 ms
     CHECK(it.consumer.health().since_progress > 15s);
+  });
+}
+
+TEST_CASE_METHOD(BatchScene, "A loop that leaves twice at one record has to say why", "[batch]") {
+  const bool seeks = GENERATE(false, true);
+  play([&] {
+    LoopInstance it = holding({"enable.auto.commit=true"});
+    break_at_two(it.batch);
+    it.poll();
+    break_at_two(it.batch);
+    if (seeks) must(it.consumer.seek(one_0, 2));
+    if (!seeks) check_refusal(it.consumer.poll(it.batch, 1s));
+    CHECK(read(it.consumer) == Strings{"2", "3"});
   });
 }
 

@@ -182,7 +182,10 @@ class Reader {
       if (may_throw && !actor_.is_calm() && dice_.one_in(100))
         throw WorkFailure{record.offset % 2 == 0};
       is_left = may_throw && !actor_.is_calm() && dice_.one_in(60);
-      if (is_left) break;
+      if (is_left) {
+        has_left_twice_ |= !left_at_.emplace(id, record.offset).second;
+        break;
+      }
       actor_.note_read(record, me_.owned[id]);
       if (program_.has("enable.auto.offset.store", "false") && !dice_.one_in(4)) store(record);
     }
@@ -192,7 +195,7 @@ class Reader {
       return !dice_.one_in(3);
     }
     for (const client::PartitionEnd& it : batch_.ends()) take_end(it);
-    if (status) return true;
+    if (status || (has_left_twice_ && status.next == NextStep::fix)) return true;
     const Script& script = actor_.plan.script;
     const bool was_never_let_in = std::ranges::any_of(script.faults, [&](const Fault& it) {
       return it.kind == FaultKind::withdraw_credentials &&
@@ -344,6 +347,8 @@ class Reader {
   const Duration poll_interval_ = program_.time("max.poll.interval.ms");
   std::set<TopicPartition> paused_;
   std::set<TopicPartition> forfeited_;  // by a late poll, and not assigned since
+  std::set<std::pair<TopicPartition, std::int64_t>> left_at_;
+  bool has_left_twice_ = false;  // at one record, which poll() refuses
   int commits_begun_ = 0;
   int commits_ended_ = 0;
   Instant polled_at_{};
