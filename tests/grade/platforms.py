@@ -335,6 +335,16 @@ class Rosters(InFolder):
         os.rename("class/Mia.json", "class/Mia Kurz.json")
         assert "Mia Kurz,5" in filled(sheet.format(""))[0].decode()
 
+    def test_a_name_that_is_not_utf_8_may_be_anybodys(self):
+        def hand_in(name, text, encoding):
+            return f"name: {name}\n{text}".encode(encoding)
+
+        fresh(MOODLE | {"x.yaml": hand_in("Jürgen Müller", WRONG, "utf-8"), "y.yaml": hand_in("Jürgen Müller", RIGHT, "cp1252")})
+        output = filled("Identifier,Full name,Grade\nP 701,Ida Berg,\nP 1,Jürgen Müller,\n")[1]
+        assert re.findall("No mark for (.*) until", output) == ["Jürgen Müller (1)"], output
+        fresh({"x.yaml": hand_in("Jan Möller", RIGHT, "cp1252"), "y.yaml": hand_in("Jan Müller", solution(REPAIR), "cp1252")})
+        assert ["is not UTF-8" in str(it["problems"]) for it in students()] == [True, True]
+
     def test_marking_again_replaces_only_the_graders_feedback(self):
         def feedback(files, old):
             fresh({f"Ida Berg_701_assignsubmission_file/{name}": it for name, it in files.items()})

@@ -90,7 +90,7 @@ Submission parse_submission(const Exercise& exercise, const std::string& bytes) 
   const std::string text = submitted_text(bytes);
   Submission submission = parse_submitted_text(exercise, text);
   if (submission.form.status != Status::invalid) return submission;
-  if (text.contains("\ufffd"))
+  if (has_lost_letters(text))
     submission.form.findings.push_back({"file", "the file is not UTF-8; save it as UTF-8"});
   // The other findings would only be its consequences.
   if (const std::optional<Mistake> wrong = scenario::wrong_indentation(text))

@@ -11,4 +11,9 @@ namespace fencepost::grade {
 // Content with a zero byte stays as it is, because the YAML parser decodes UTF-16 and UTF-32.
 std::string submitted_text(std::string_view bytes);
 
+// Whether submitted_text() has replaced a byte. Different names may then look the same.
+inline bool has_lost_letters(std::string_view text) {
+  return text.contains("\ufffd");
+}
+
 }  // namespace fencepost::grade

@@ -40,6 +40,7 @@ std::vector<StudentFiles> read_candidates(const ClassLayout& layout,
 }
 
 bool is_nameless(const StudentFiles& row) {
+  if (row.has_unreadable_name()) return true;
   if (row.is_folder() && row.entries.size() == 1) return false;
   return std::ranges::all_of(row.files, [](const AnswerFile& it) {
     return is_loose_answer(it) || name_words(it.signature).size() == 1;

@@ -197,7 +197,8 @@ Result<SheetReading> find_headings(const std::string& bytes) {
 Result<GradeSheet> parse_grade_sheet(std::string bytes, const SheetOptions& options) {
   if (bytes.starts_with("PK\3\4") || bytes.starts_with("\xd0\xcf"))
     return invalid_argument("this is a workbook; export the sheet as CSV");
-  if (const Result<void> checked = client::check_utf8(bytes); !checked) return checked.error();
+  if (const Result<void> checked = client::check_utf8(bytes); !checked)
+    return invalid_argument(checked.error().text + R"( (in Excel, "CSV UTF-8"))");
   const Result<SheetReading> reading = find_headings(bytes);
   if (!reading) return reading.error();
   const auto& [separator, rows, header, layout] = *reading;

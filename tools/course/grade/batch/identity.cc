@@ -4,6 +4,7 @@
 
 #include "protocol/base/text.h"
 #include "tools/course/grade/batch/shared_folders.h"
+#include "tools/course/grade/submitted_text.h"
 
 namespace fencepost::grade {
 
@@ -35,6 +36,9 @@ class StudentIdentifier {
             std::ranges::count_if(it.files, has_answers) > 1
                 ? "no platform, roster or name in the files shows that they are one student's"
                 : "no platform, roster or name in the file shows whose work this is");
+    for (StudentFiles& it : rows_)
+      if (it.student.id.empty() && !enrolment_.name_of(it.student) && it.has_unreadable_name())
+        it.warnings.emplace_back("a name is not UTF-8; save the file as UTF-8, or rename it");
     warn_of_shared_names();
     return std::move(rows_);
   }
@@ -67,7 +71,8 @@ class StudentIdentifier {
     std::map<std::string, std::vector<std::size_t>> by_signature;
     for (std::size_t i = 0; i < rows_.size(); ++i)
       if (const StudentFiles& it = rows_[i]; it.student.id.empty() && !it.signatures().empty() &&
-                                             is_signed_by_one(it) && !signed_classmate(it))
+                                             is_signed_by_one(it) && !signed_classmate(it) &&
+                                             !has_lost_letters(*it.signatures().begin()))
         by_signature[person_key(*it.signatures().begin())].push_back(i);
     for (const auto& [key, parts] : by_signature) {
       StudentFiles whole{{*rows_[parts.front()].signatures().begin()}, {}, {}};

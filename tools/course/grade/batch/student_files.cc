@@ -1,6 +1,7 @@
 #include "tools/course/grade/batch/student_files.h"
 
 #include <algorithm>
+#include "tools/course/grade/submitted_text.h"
 
 namespace fencepost::grade {
 
@@ -12,6 +13,10 @@ std::string download_path(const AnswerFile& file) {
 }
 
 }  // namespace
+
+bool StudentFiles::has_unreadable_name() const {
+  return has_lost_letters(student.name) || std::ranges::any_of(signatures(), has_lost_letters);
+}
 
 std::set<std::string> StudentFiles::signatures() const {
   std::set<std::string> names;

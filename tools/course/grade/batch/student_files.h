@@ -14,6 +14,8 @@ struct StudentFiles {
   std::string split_from = {};             // the entry of several students that it was a part of
 
   [[nodiscard]] std::set<std::string> signatures() const;
+  // True if its name or a signature is not UTF-8, so that it may be anybody's.
+  [[nodiscard]] bool has_unreadable_name() const;
   // True for a folder or a zip archive.
   [[nodiscard]] bool is_folder() const { return files.front().path != entries.front(); }
 };
