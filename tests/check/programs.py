@@ -652,6 +652,7 @@ def case_sasl():
     assert "SASL_AUTHENTICATION_FAILED" in check("--user alice:b", app("quirks", "login=a"), 3)
     assert "does not log in" in check("--user alice:a", app("quirks"), 3)
     check("--user alice:a --only kill:after:EndTxn", app("quirks", "login=a"), 0)
+    assert "--user 'alice:***'" in check("--user alice:a --only kill", app("quirks", "login=a", "crash"), 1)
 
 
 def case_correct_sinks():

@@ -11,9 +11,9 @@ namespace fencepost::check {
 namespace {
 
 bool ends_with_secret_name(std::string_view text) {
-  constexpr std::array names{"password",   "passwd",     "secret",     "token",
-                             "apikey",     "api_key",    "api-key",    "access_key",
-                             "access-key", "secret_key", "secret-key", "_auth"};
+  constexpr std::array names{"password",   "passwd",  "secret",     "token",      "apikey",
+                             "api_key",    "api-key", "access_key", "access-key", "secret_key",
+                             "secret-key", "_auth",   "passphrase"};
   return std::ranges::any_of(names, [&](const char* it) { return text.ends_with(it); });
 }
 

@@ -106,7 +106,10 @@ std::vector<std::string> check_replay_prefix(const CLI::App& app) {
         (option->get_group() == check_common_group && option->get_name() != "--quick"))
       for (const std::string& value : option->results()) {
         words.push_back(option->get_name());
-        if (option->get_expected_max() > 0) words.push_back(value);
+        if (option->get_name() == "--user")
+          words.push_back(value.substr(0, value.find(':')) + ":***");
+        else if (option->get_expected_max() > 0)
+          words.push_back(value);
       }
   return words;
 }
