@@ -36,13 +36,13 @@ Partitioner read_partitioner(SettingReader& reader) {
 
 // The two clients' defaults put a key into different partitions, so neither is safe here.
 Failure check_partitioner_is_named(SettingReader& reader) {
-  if (!reader.last_of({"partitioner"}).value.empty()) return {};
+  if (reader.is_set("partitioner") || reader.is_set("partitioner.class")) return {};
   for (const auto& [name, setting] : reader.settings().by_name())
     if (is_librdkafka_name(name))
-      return wrong_call(setting.origin + name +
-                        " is a setting of librdkafka, so a record with a key needs the setting "
-                        "partitioner: consistent_random places keys as librdkafka does by default, "
-                        "and murmur2_random as Java's client does");
+      return wrong_call(
+          setting.origin + "with librdkafka's setting " + name +
+          ", a record with a key needs a value for partitioner: consistent_random "
+          "places keys as librdkafka does by default, and murmur2_random as Java does");
   return {};
 }
 

@@ -247,7 +247,7 @@ constexpr SettingKey rows[] = {
     {"ssl.keystore.location", text, "", all, "The client's certificate and key"},
     {"ssl.keystore.type", text, "", all, "The content decides the format; `PKCS11` is refused"},
     {"ssl.keystore.password", text, "", all},
-    {"ssl.certificate.location", text, "", all, "The client's certificate"},
+    {"ssl.certificate.location", text, "", all, "The client's certificate", librdkafka},
     {"ssl.key.location", text, "", all, "The client's key"},
     {"ssl.keystore.certificate.chain ssl.certificate.pem", text, "", all, "Inline PEM"},
     {"ssl.keystore.key ssl.key.pem", text, "", all, "Inline PEM"},
@@ -269,7 +269,7 @@ constexpr SettingKey rows[] = {
      "`PLAIN`, unless the JAAS module is that of OAUTHBEARER. Without TLS, this key or the module "
      "has to ask for `PLAIN`. `GSSAPI` (Kerberos) and `AWS_MSK_IAM` are refused when SASL is "
      "selected"},
-    {"sasl.username", text, "", all},
+    {"sasl.username", text, "", all, "", librdkafka},
     {"sasl.password", text, "", all},
     {"sasl.jaas.config", text, "", all, "The option `tokenauth=true` selects a delegation token"},
     {"java.security.auth.login.config -Djava.security.auth.login.config", text, "", all,

@@ -1,8 +1,11 @@
 #include "client/settings/keys.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <array>
 #include <cstdlib>
+#include <ranges>
 #include <vector>
 
 #include "client/network/address.h"
@@ -16,12 +19,8 @@ namespace fencepost::client {
 namespace {
 
 bool lists_word(std::string_view words, std::string_view word) {
-  while (!words.empty()) {
-    const std::string_view first = words.substr(0, words.find(' '));
-    if (first == word) return true;
-    words.remove_prefix(std::min(first.size() + 1, words.size()));
-  }
-  return false;
+  return std::ranges::any_of(words | std::views::split(' '),
+                             [word](const auto& it) { return std::string_view(it) == word; });
 }
 
 bool is_supported(const SettingKey& key) {
@@ -36,11 +35,11 @@ std::string without_case_and_separators(std::string_view name) {
   return letters;
 }
 
-// Paths and names are shown in errors, and ids are sent to the brokers.
-bool has_swallowed_password(std::string_view name, std::string_view value) {
-  const bool is_shown = name.ends_with(".location") || name.ends_with(".id") ||
-                        name.ends_with(".username") || name.ends_with(".login.config");
-  return is_shown && lower_case(value).find("password=") != std::string::npos;
+std::vector<std::string> supported_names(unsigned roles = ~0U) {
+  std::vector<std::string> names;
+  for (const SettingKey& key : setting_keys())
+    if (is_supported(key) && (key.roles & roles) != 0) names.append_range(split_at(key.names, ' '));
+  return names;
 }
 
 }  // namespace
@@ -68,14 +67,22 @@ const SettingKey* find_key(std::string_view name) {
 std::string misspelled_key(std::string_view name) {
   if (find_key(name) != nullptr) return {};
   const std::string letters = without_case_and_separators(name);
-  for (const SettingKey& key : setting_keys()) {
-    if (!is_supported(key)) continue;
-    for (const std::string& known : split_at(key.names, ' ')) {
-      const std::string own = without_case_and_separators(known);
-      if (std::abs(std::ssize(own) - std::ssize(letters)) <= 1 && edit_distance(letters, own) <= 1)
-        return known;
-    }
+  for (const std::string& known : supported_names()) {
+    const std::string own = without_case_and_separators(known);
+    if (std::abs(std::ssize(own) - std::ssize(letters)) <= 1 && edit_distance(letters, own) <= 1)
+      return known;
   }
+  return {};
+}
+
+// The second setting may turn TLS on, or have a secret that an error would show as a path.
+Result<void> check_one_setting(std::string_view name, std::string_view value) {
+  static const RE2 is_free(R"(jaas\.config|\.(command|url|password|secret)$)");
+  if (!value.contains('=') || RE2::PartialMatch(name, is_free)) return {};
+  const bool is_known = find_key(name) != nullptr;
+  for (const std::string& key : supported_names())
+    if (is_known ? value.contains(key + "=") : value.starts_with(key + "="))
+      return invalid_argument(key + " is part of another value; give it a line of its own");
   return {};
 }
 
@@ -87,10 +94,7 @@ bool is_librdkafka_name(std::string_view name) {
 }
 
 Error unknown_key(std::string_view name, ClientRole role) {
-  std::vector<std::string> known;
-  for (const SettingKey& key : setting_keys())
-    if (key.has(role) && is_supported(key))
-      for (std::string& it : split_at(key.names, ' ')) known.push_back(std::move(it));
+  const std::vector<std::string> known = supported_names(role_bit(role));
   const std::vector<std::string_view> names(known.begin(), known.end());
   return invalid_argument("unknown setting " + quoted_value(name) + did_you_mean(name, names));
 }
@@ -111,9 +115,7 @@ Result<void> check_setting(std::string_view name, std::string_view value) {
   switch (type.kind) {
     case SettingType::Kind::text:
     case SettingType::Kind::ignored:
-      if (!has_swallowed_password(name, value)) return {};
-      return invalid_argument(std::string(name) +
-                              " contains a password; put each setting on a line of its own");
+      return check_one_setting(name, value);
     case SettingType::Kind::addresses:
       if (const auto addresses = parse_bootstrap_servers(value); !addresses)
         return addresses.error();

@@ -34,8 +34,8 @@ struct SettingType {
 
 // NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): rows may omit the last two columns
 struct SettingKey {
-  // With a name of librdkafka, a producer has to name its partitioner. So a name that programs for
-  // this client need too, such as sasl.username or debug, does not count as one.
+  // With a name of librdkafka, a producer has to name its partitioner. A name without a counterpart
+  // in Java, such as debug, does not count.
   enum class Spelling {
     plain,       // its aliases are librdkafka's
     exclusive,   // outside a file, the other roles refuse it as unknown
@@ -63,6 +63,8 @@ const SettingKey* find_key(std::string_view name);
 // The supported key from which an unknown name differs only in case, separators and one letter;
 // empty if there is none.
 std::string misspelled_key(std::string_view name);
+// Fails if the value contains a supported key and `=`, or for an unknown name begins with them.
+Result<void> check_one_setting(std::string_view name, std::string_view value);
 // Whether the table marks a known name as librdkafka's.
 bool is_librdkafka_name(std::string_view name);
 // The error for an unknown key, with the nearest one that the role reads.

@@ -35,12 +35,9 @@ Result<JaasEntry> read_jaas_entry(SettingReader& reader, Setting source) {
 std::string default_mechanism(SettingReader& reader, const JaasEntry& jaas) {
   if (jaas.login_module.ends_with("OAuthBearerLoginModule")) return "OAUTHBEARER";
   if (!jaas.option("password").empty() || !reader.text({"sasl.password"}).empty()) return "PLAIN";
-  const bool is_kerberos =
-      jaas.login_module.ends_with("Krb5LoginModule") ||
-      !reader
-           .text({"sasl.kerberos.service.name", "sasl.kerberos.keytab", "sasl.kerberos.principal"})
-           .empty();
-  return is_kerberos ? "GSSAPI" : "PLAIN";
+  const std::string kerberos = reader.text(
+      {"sasl.kerberos.service.name", "sasl.kerberos.keytab", "sasl.kerberos.principal"});
+  return jaas.login_module.ends_with("Krb5LoginModule") || !kerberos.empty() ? "GSSAPI" : "PLAIN";
 }
 
 Result<void> check_mechanism(const std::string& mechanism) {

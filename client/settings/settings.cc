@@ -24,7 +24,7 @@ Result<void> check_line(const Property& property) {
     return invalid_argument(
         "the backslash at its end makes the next setting a part of its value; remove it, write "
         "\\\\ for a real one, or join the lines if they are one value");
-  return {};
+  return check_one_setting(property.name, property.value);
 }
 
 // What a message may call a setting that needs security.protocol; empty if it needs none. The text
@@ -67,23 +67,23 @@ Result<void> Settings::set(std::string_view assignment, ClientRole role) {
 Result<void> Settings::read_properties(std::string_view text, const std::string& source) {
   const Result<std::vector<Property>> properties = parse_properties(text);
   if (!properties) return invalid_argument(source + properties.error().text);
-  const auto place_of = [&source](const Property& property) {
-    return source + "line " + std::to_string(property.line);
-  };
-  for (const Property& property : *properties)
+  const auto place_of = [&](auto& it) { return source + "line " + std::to_string(it.line); };
+  std::vector<Property> known;
+  std::vector<std::string> unused;
+  for (const Property& property : *properties) {
     if (const Result<void> checked = check_line(property); !checked)
       return invalid_argument(place_of(property) + ": " + checked.error().text);
-  if (const Result<void> checked = check_one_value_each(*properties); !checked)
+    if (find_key(property.name) != nullptr) known.push_back(property);
+  }
+  if (const Result<void> checked = check_one_value_each(known); !checked)
     return invalid_argument(source + checked.error().text);
-  std::vector<std::string> unused;
   for (const Property& property : *properties) {
     const std::string request = security_request(property.name, property.value);
     if (!request.empty() && security_request_.empty())
       security_request_ = request + " in " + place_of(property);
-    if (find_key(property.name) == nullptr) {
-      unused.push_back(std::to_string(property.line));
-      continue;
-    }
+    if (find_key(property.name) == nullptr) unused.push_back(std::to_string(property.line));
+  }
+  for (const Property& property : known) {
     put(property.name, property.value, place_of(property) + ": ");
     by_name_[property.name].has_backslash =
         property.has_escape || (!property.continued_keys.empty() && !is_jaas_entry(property));
@@ -96,8 +96,7 @@ Result<void> Settings::read_properties(std::string_view text, const std::string&
 
 Result<void> Settings::read_file(const std::string& path) {
   Result<std::string> text = read_setting_file(path, "property file");
-  if (!text) return text.error();
-  return read_properties(*text, path + ", ");
+  return text ? read_properties(*text, path + ", ") : text.error();
 }
 
 Result<void> Settings::load(const std::string& path, const std::vector<std::string>& assignments,

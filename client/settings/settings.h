@@ -7,13 +7,13 @@
 #include <functional>
 #include <initializer_list>
 #include <map>
+#include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include <memory>
-#include <set>
 #include "client/settings/keys.h"
 #include "protocol/base/time.h"
 

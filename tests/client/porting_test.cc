@@ -80,10 +80,11 @@ TEST_CASE("Each name in the settings selects its partitioner", "[porting]") {
 
 TEST_CASE_METHOD(Scene, "With librdkafka's names, a key is placed only by a named partitioner",
                  "[porting]") {
-  const std::string setting = GENERATE("request.required.acks=-1", "queue.buffering.max.messages=9",
-                                       "statistics.interval.ms=0", "partitioner=");
+  const std::string setting =
+      GENERATE("request.required.acks=-1", "queue.buffering.max.messages=9",
+               "statistics.interval.ms=0", "partitioner=", "sasl.username=a");
   play([&] {
-    Producer ported(options({setting}));
+    Producer ported(options({setting, "security.protocol=PLAINTEXT"}));
     for (const Status& refused :
          {ported.send("one", "k", "lost").wait(), ported.try_send({"one", "k", "lost"}, {})}) {
       CHECK(refused.next == NextStep::fix);
@@ -92,9 +93,10 @@ TEST_CASE_METHOD(Scene, "With librdkafka's names, a key is placed only by a name
     }
     must(ported.send("one", {}, "no key").wait());
     must(ported.send({.topic = "one", .key = "k", .value = "placed", .partition = 0}).wait());
-    must(Producer(options({setting, "partitioner=consistent_random"}))
-             .send("one", "k", "named")
-             .wait());
+    must(
+        Producer(options({setting, "security.protocol=PLAINTEXT", "partitioner=consistent_random"}))
+            .send("one", "k", "named")
+            .wait());
     must(Producer(options({"acks=all", "compression.level=1"})).send("one", "k", "ours").wait());
     CHECK(read_one() == Strings{"no key", "placed", "named", "ours"});
   });

@@ -123,9 +123,10 @@ TEST_CASE("Any other unknown key is listed by its line", "[settings]") {
 
 TEST_CASE("A key with two values is refused with both lines, and without their text",
           "[settings]") {
-  for (const std::string key : {"sasl.password", "security.protocol", "s3cret"})
+  for (const std::string key : {"sasl.password", "security.protocol"})
     CHECK(refusal_of(std::format("[staging]\n{0}=a\n[production]\n{0} : b", key)) ==
           "lines 2 and 4 give one key different values; keep only one of them");
+  CHECK(Settings().read_properties("; a cluster\n; its owner\nexport A=1\nexport B=2").ok());
   Configuration configuration = configured_by("client.id=a\nclient.id = a ");
   REQUIRE(configuration.set("client.id=b").ok());
   CHECK(configuration.connection()->client_id == "b");
@@ -162,7 +163,7 @@ TEST_CASE("A file with an unknown line needs security.protocol, and the line is 
           "[settings]") {
   const std::string line =
       GENERATE("KAFKA_USER_PASSWORD=s3cret", "s3cret", "s3cret==", "API secret: s3cret", "[s3cret]",
-               "export security.protocol=SSL", R"({"ssl": true, "s3cret": 1})", "  - --s3cret",
+               R"({"ssl": true, "s3cret": 1})", "  - --s3cret",
                "spring.kafka.security.protocol=PLAINTEXT", "cache.size=");
   const std::string file = "client.id=a\n" + line + "\nother=b";
   CHECK_THAT(refusal_of(file),
@@ -222,14 +223,16 @@ TEST_CASE("Without TLS, a password is sent as PLAIN only on request", "[settings
   }
 }
 
-TEST_CASE("A password that has run into the line before it is not shown", "[settings]") {
-  const std::string text =
-      configured_by("security.protocol=SSL\nssl.ca.location=/certs sasl.password=s3cret")
-          .tls()
-          .error()
-          .text;
-  CHECK(text.find("ssl.ca.location contains a password") != std::string::npos);
-  CHECK(text.find("s3cret") == std::string::npos);
+TEST_CASE("A setting inside the value of another is refused, and not shown", "[settings]") {
+  for (const std::string start : {"client.id=ops", "group.id=g;", "acks=all ", "client.id=a\\n",
+                                  "bootstrap.servers=a:1", "ssl.ca.location=/certs ", "export "})
+    for (const std::string key : {"security.protocol", "sasl.password", "partitioner"})
+      CHECK(refusal_of(start + key + "=s3cret") ==
+            "line 1: " + key + " is part of another value; give it a line of its own");
+  CHECK_FALSE(Configuration().set("client.id=a sasl.password=s3cret").ok());
+  for (const char* sound : {"sasl.password=acks=1", "options=-Xmx1g -Dclient.id=a",
+                            "consumer.sasl.jaas.config=a.B required oauth.client.id=\"c\";"})
+    CHECK(Settings().read_properties(sound).ok());
 }
 
 TEST_CASE("A backslash at the end of a line does not swallow a setting", "[settings]") {

@@ -25,8 +25,11 @@ Supervisor::Supervisor(const Script& script, std::function<void(const std::strin
     around_.servers.push_back(fmt::format("{}:{}", host, has_sasl ? scenario::sasl_port : 9092));
   }
   if (has_sasl)
-    around_.settings = {"security.protocol=SASL_PLAINTEXT", "sasl.mechanism=PLAIN",
-                        "sasl.username=service", fmt::format("sasl.password={}", service_password)};
+    around_.settings = {
+        "security.protocol=SASL_PLAINTEXT", "sasl.mechanism=PLAIN",
+        fmt::format(
+            R"(sasl.jaas.config=PlainLoginModule required username="service" password="{}";)",
+            service_password)};
   if (!around_.on_trace) return;
   around_.taps.emplace_back([this](Host& process, const SharedBytes& request, auto* response) {
     if (response == nullptr && api_key_in(request) != protocol::ApiKey::fetch)
