@@ -117,7 +117,8 @@ class Consumer {
   [[nodiscard]] std::optional<std::int64_t> position(const TopicPartition& partition) const;
   // These take effect before the next poll(). Error fix if the partition is not assigned. A pause
   // ends when its partition is revoked. A consumer in transactions cannot seek behind its committed
-  // offset: the seek and the next poll() return fix, or the commit if that offset was not known.
+  // offset, or a later start that it has sought: the seek and the next poll() return fix, or the
+  // commit if that offset was not known.
   Status seek(const TopicPartition& partition, std::int64_t offset);
   Status seek_to_beginning(const TopicPartition& partition);
   Status seek_to_end(const TopicPartition& partition);

@@ -58,10 +58,10 @@ struct PartitionEnd {
 
 // The records of one poll, in offset order within each partition. They stay valid until the batch
 // is polled into again or destroyed, even if it is moved or the consumer is closed.
-// If a thread's last range-based `for` over the batch ends early, the record in hand and those
-// after it are unfinished. They come again, and a commit that would include them returns fix. The
-// client does not follow indexes, and follows iterators, algorithms and views only up to an
-// exception.
+// If an exception ends a range-based `for` over the batch, or a `break` or `return` ends a thread's
+// last one, the record in hand and those after it are unfinished. They come again, and a commit
+// that would include them returns fix. The client does not follow indexes, and follows iterators,
+// algorithms and views only up to an exception.
 class Batch {
  public:
   using Iterator = LoopIterator<ConsumedRecord>;  // contiguous; it converts to a pointer

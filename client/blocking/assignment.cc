@@ -76,11 +76,19 @@ Failure Assignment::seek(Partition& partition, Start start, std::int64_t offset,
   follow_topic(partition);
   review_progress(partition);
   const TopicPartition& id = partition.stream.partition();
-  if (is_transactional_ && !is_replay && start != Start::latest)
-    if (const auto committed =
-            partition.checkpoint->passed_commit(std::max<std::int64_t>(offset, 0)))
-      return refusal_ = seek_behind_commit(id, *committed);
+  const auto passed = partition.checkpoint->passed_commit(std::max<std::int64_t>(offset, 0));
+  if (passed && is_transactional_ && !is_replay && start != Start::latest) {
+    refusal_ = seek_behind_commit(id, *passed);
+    runtime_.cluster().warn("seek", status_of(refusal_).text, WarningCause::transaction);
+    return refusal_;
+  }
   if (is_replay) refusal_.reset();
+  const Checkpoint::Work work = partition.checkpoint->state().work;
+  if (is_transactional_ && work.has_polled && !work.is_uncommitted() && offset > work.resume.offset)
+    runtime_.cluster().warn("skip",
+                            "a seek skips aborted records of " + to_string(id) +
+                                "; another abort before the next commit brings them back",
+                            WarningCause::transaction);
   move(partition, start, offset);
   const std::int64_t end = start == Start::earliest ? earliest_timestamp : latest_timestamp;
   partition.checkpoint->note_seek(start == Start::known ? offset : end, is_replay);

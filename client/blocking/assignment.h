@@ -137,11 +137,9 @@ class Assignment {
   // Whether the last poll has returned records that are neither finished nor committed.
   [[nodiscard]] bool has_open_batch() const;
   // Lowers the offsets that pass a record which a loop has not finished, or not yet. An explicit
-  // commit finishes the record in hand.
+  // commit finishes the record in hand, and any other leaves out an open batch.
   [[nodiscard]] std::vector<CommittedOffset> finished_part(std::vector<CommittedOffset> offsets,
                                                            bool is_explicit) const;
-  // Lowers the positions that pass a record which the application may not have finished.
-  void exclude_open_batch(std::vector<CommittedOffset>& offsets) const;
   // Those of positions() that do not move the group backwards, without an unfinished batch.
   [[nodiscard]] std::vector<CommittedOffset> automatic_offsets();
   void note_committing(const CommittedOffset& offset) const;

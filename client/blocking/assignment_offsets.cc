@@ -47,37 +47,31 @@ bool Assignment::has_open_batch() const {
   });
 }
 
+// A stored offset, or a commit within the batch, says how far the application has got.
 std::vector<CommittedOffset> Assignment::finished_part(std::vector<CommittedOffset> offsets,
                                                        bool is_explicit) const {
   for (CommittedOffset& offset : offsets) {
     const Partition* partition = find(offset.partition);
     if (partition == nullptr) continue;
     if (is_explicit) loops_->note_offset(*partition->checkpoint, offset.offset);
-    const std::optional<std::int64_t> first = loops_->first_unfinished(*partition->checkpoint);
-    if (offset.offset <= first.value_or(offset.offset)) continue;
-    offset.offset = *first;
-    offset.leader_epoch = -1;
-  }
-  return offsets;
-}
-
-// A stored offset, or a commit within the batch, says how far the application has got.
-void Assignment::exclude_open_batch(std::vector<CommittedOffset>& offsets) const {
-  if (settings_.commits_stored_offsets) return;
-  for (CommittedOffset& offset : offsets) {
-    const Partition& partition = *find(offset.partition);
-    Checkpoint::Position limit = partition.batch_start;
-    if (partition.commit_floor > limit.offset) limit = {partition.commit_floor};
-    if (partition.batch_number != batch_number_ || offset.offset <= limit.offset) continue;
+    Checkpoint::Position limit{
+        loops_->first_unfinished(*partition->checkpoint).value_or(INT64_MAX)};
+    if (!is_explicit && !settings_.commits_stored_offsets &&
+        partition->batch_number == batch_number_) {
+      Checkpoint::Position open = partition->batch_start;
+      if (partition->commit_floor > open.offset) open = {partition->commit_floor};
+      if (open.offset <= limit.offset) limit = open;
+    }
+    if (offset.offset <= limit.offset) continue;
     offset.offset = limit.offset;
     offset.leader_epoch = limit.leader_epoch;
   }
+  return offsets;
 }
 
 // A transaction refuses a consumer that commits automatically, so claimed records have no output.
 std::vector<CommittedOffset> Assignment::automatic_offsets() {
   std::vector<CommittedOffset> offsets = finished_part(positions(false), false);
-  exclude_open_batch(offsets);
   std::erase_if(offsets, [this](const CommittedOffset& it) {
     const Partition& partition = *find(it.partition);
     const bool is_floor_unknown = partition.start == Start::committed;

@@ -38,9 +38,7 @@ void Assignment::rewind(Partition& partition, bool is_aborted) {
   if (work.is_uncommitted()) partition.rewound_end = std::max(partition.rewound_end, work.end);
   partition.stored.reset();
   if (is_aborted) partition.checkpoint->note_abort();
-  // Only a generation keeps other consumers from committing for this partition.
-  if (!is_subscribed_) partition.checkpoint->distrust_group_offset();
-  const Checkpoint::Position resume = partition.checkpoint->rewind();
+  const Checkpoint::Position resume = partition.checkpoint->rewind(is_subscribed_);
   if (resume.offset == Checkpoint::nowhere || partition.start == Start::committed ||
       stranded_.contains(partition.stream.partition()))
     move(partition, Start::committed);
@@ -59,7 +57,7 @@ void Assignment::return_to_unfinished() {
   for (const auto& [id, partition] : partitions_) {
     const auto found = unfinished.find(partition->checkpoint.get());
     if (found == unfinished.end() || follow_topic(*partition)) continue;
-    const auto [offset, is_in_hand, has_thrown] = found->second;
+    const auto [offset, is_in_hand, has_failed] = found->second;
     partition->checkpoint->note_unfinished(offset);
     partition->rewound_end = std::max(partition->rewound_end, offset + 1);
     move(*partition, Start::known, offset);
@@ -68,8 +66,8 @@ void Assignment::return_to_unfinished() {
     if (!is_in_hand || std::exchange(partition->progress.left_at, offset) != offset) continue;
     // A record that keeps failing must neither flood the broker nor starve the other partitions.
     partition->not_before = runtime_.now() + settings_.membership.retry_backoff;
-    // Without an exception, the loop may well have handled it each time.
-    if (!has_thrown)
+    // Otherwise the program may well have handled it each time.
+    if (!has_failed)
       refusal_ = wrong_call("a loop has twice left its batch at " + first,
                             "seek to that record to get it again, or past it if it is finished; if "
                             "the whole batch is, call Batch::skip_rest()");

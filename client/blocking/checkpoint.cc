@@ -24,12 +24,14 @@ void Checkpoint::follow_group() {
   is_sought_ = false;
   origin_ = {};
   seek_ = replay_ = {};
+  skipped_end_ = -1;
   outcome_ = Outcome::open;
 }
 
 void Checkpoint::note_reset(std::int64_t offset, bool skips) {
   const std::lock_guard lock(mutex_);
   if (skips) skipped_end_ = offset;
+  if (offset < group_offset()) replay_ = offset;  // the log has lost its end
   seek_.reset();
   work_.end = std::min(work_.end, offset);
   if (!work_.is_uncommitted()) work_ = {{offset}};
@@ -43,14 +45,20 @@ void Checkpoint::note_shown(Position shown) {
 }
 
 std::optional<std::int64_t> Checkpoint::commit_after(std::int64_t offset) const {
-  const std::int64_t committed = group_offset() >= 0 ? group_offset() : skipped_end_;
+  const std::int64_t committed = std::max(group_offset(), skipped_end_);
   if (offset >= std::min(committed, replay_.value_or(committed))) return std::nullopt;
   return committed;
 }
 
+bool Checkpoint::is_way_back(std::int64_t target) const {
+  return target >= 0 &&
+         (target == group_offset() || (shown_ && target == shown_->position.offset) ||
+          (origin_ && target == origin_->resume.offset));
+}
+
 std::optional<std::int64_t> Checkpoint::passed_commit(std::int64_t target) const {
   const std::lock_guard lock(mutex_);
-  return shown_ && target == shown_->position.offset ? std::nullopt : commit_after(target);
+  return is_way_back(target) ? std::nullopt : commit_after(target);
 }
 
 std::optional<std::int64_t> Checkpoint::passed_commit() const {
@@ -66,6 +74,7 @@ void Checkpoint::note_seek(std::int64_t target, bool is_replay) {
     follow_group();
   }
   if (outcome_ == Outcome::refuted && target == group_offset()) follow_group();
+  if (is_way_back(target)) skipped_end_ = std::min(skipped_end_, target);
   apply(target);
   if (!is_replay) return;
   replay_ = std::min(target, replay_.value_or(target));
@@ -93,6 +102,7 @@ void Checkpoint::apply(std::int64_t target) {
     origin_.reset();
   }
   if (!work_.has_polled) work_ = {work_.resume};
+  if (is_sought_) skipped_end_ = std::max(skipped_end_, work_.resume.offset);
   if (target >= work_.end) return;
   work_.end = target;
   work_.is_handed_back = true;
@@ -142,8 +152,9 @@ void Checkpoint::note_unfinished(std::int64_t offset) {
   work_.is_in_doubt = true;
 }
 
-Checkpoint::Position Checkpoint::rewind() {
+Checkpoint::Position Checkpoint::rewind(bool has_generation) {
   const std::lock_guard lock(mutex_);
+  if (group_ && !has_generation) group_->event = 0;
   if (outcome_ == Outcome::refuted) {
     follow_group();
     return work_.resume;
@@ -156,15 +167,11 @@ Checkpoint::Position Checkpoint::rewind() {
   return is_aborted && !needs_group ? resume() : Position();
 }
 
-void Checkpoint::distrust_group_offset() {
-  const std::lock_guard lock(mutex_);
-  if (group_) group_->event = 0;
-}
-
 // A seek that no transaction has claimed gives way to the group's offset.
 Checkpoint::Position Checkpoint::resume() {
   if (origin_ && group_offset() >= 0) {
     work_ = {origin_->resume};
+    skipped_end_ = work_.resume.offset;
     if (!std::exchange(origin_, std::nullopt)->is_sought) follow_group();
   }
   if (is_sought_) seek_ = work_.resume.offset;
@@ -225,6 +232,7 @@ void Checkpoint::note_commit(Position position, std::optional<std::uint64_t> fen
   if (fence) work_.finished_end = std::max(work_.finished_end, position.offset);
   shown_.reset();
   origin_.reset();
+  skipped_end_ = -1;
   work_.resume = position;
   if (position.offset >= work_.end) work_.first_poll = 0;
   work_.has_polled = work_.is_uncommitted();

@@ -58,7 +58,7 @@ class Checkpoint {
   void note_reset(std::int64_t offset, bool skips = false);
   // The application has read the group's offset, and may seek there.
   void note_shown(Position shown);
-  // The committed offset, if a seek to this one goes behind it without a replay.
+  // The committed offset or a later start, if a seek to this one goes behind it without a replay.
   [[nodiscard]] std::optional<std::int64_t> passed_commit(std::int64_t target) const;
   void note_seek(std::int64_t target, bool is_replay);
   // A seek to an end of the log has found its offset.
@@ -72,9 +72,8 @@ class Checkpoint {
   // The records from this offset on come again, because a loop has not finished them.
   void note_unfinished(std::int64_t offset);
   // Drops the uncommitted records. Returns where to read, or nowhere if the group must be asked.
-  Position rewind();
-  // Another consumer may have committed, so the next transaction checks the group's offset.
-  void distrust_group_offset();
+  // Without a generation, another consumer may commit, so the next transaction checks the group.
+  Position rewind(bool has_generation);
   // The group's offset, if it lies before the resume position with no record in between.
   [[nodiscard]] std::optional<std::int64_t> lagging_group_offset() const;
 
@@ -111,6 +110,8 @@ class Checkpoint {
   enum class Outcome { open, aborted, refuted };
 
   void apply(std::int64_t target);
+  // Whether the target is the group's offset, or where the unclaimed seeks began.
+  [[nodiscard]] bool is_way_back(std::int64_t target) const;
   [[nodiscard]] std::optional<std::int64_t> commit_after(std::int64_t offset) const;
   [[nodiscard]] std::int64_t group_offset() const { return group_ ? group_->position.offset : -1; }
   void pass_gap(Position position);
@@ -122,7 +123,7 @@ class Checkpoint {
   Work& work_ = state_.work;
   std::optional<GroupOffset> group_;  // as it was last read or committed
   std::optional<GroupOffset> shown_;
-  std::int64_t skipped_end_ = -1;       // stands for the group's offset while it has none
+  std::int64_t skipped_end_ = -1;       // a seek or a reset has passed over the records before it
   std::optional<std::int64_t> seek_;    // its target, until a record is delivered from there
   std::optional<std::int64_t> replay_;  // the lowest since the last commit
   std::optional<Origin> origin_;        // of the seeks that no transaction has claimed

@@ -10,16 +10,19 @@ void Batch::skip_rest() const {
   if (source_ != nullptr) source_->skips_rest = true;
 }
 
-// A loop replaces an earlier one of its thread, which may have been a search or a failed attempt.
-// Another thread's loop had other work.
+// A loop replaces an earlier one of its thread, which may have been a search. No search throws, and
+// another thread's loop had other work.
 BatchPass* BatchPass::start(const BatchSource& source, bool is_loop) {
   const std::shared_ptr<LoopLog> log = source.log.lock();
   if (log == nullptr || source.runs.back().delivery.poll < log->first_open_poll_) return nullptr;
   const LoopLog::Pass pass{
-      {is_loop}, log, source.shared_from_this(), log->monitor_->current_thread()};
+      {is_loop}, log, source.shared_from_this(), log->monitor_->current_thread()->number};
   const std::lock_guard lock(log->mutex_);
-  log->passes_.remove_if(
-      [&](const auto& it) { return is_loop && it.is_left() && it.is_like(pass); });
+  log->passes_.remove_if([&](LoopLog::Pass& it) {
+    if (!is_loop || !it.is_left() || !it.is_like(pass)) return false;
+    it.is_followed = true;
+    return !it.has_thrown;
+  });
   return &log->passes_.emplace_back(pass);
 }
 
@@ -52,7 +55,8 @@ void LoopLog::Pass::add_unfinished(Partitions& partitions, const Checkpoint* onl
     if (sought.contains(run.checkpoint.get()) || (only && only != run.checkpoint.get())) continue;
     const std::optional<std::int64_t> first = run.checkpoint->first_unfinished(rest);
     if (!first) continue;
-    const Unfinished found{*first, has_record_in_hand && *first == offset, has_thrown};
+    const Unfinished found{*first, has_record_in_hand && *first == offset,
+                           has_thrown && !is_followed};
     Unfinished& lowest = partitions.try_emplace(run.checkpoint.get(), found).first->second;
     if (found.offset < lowest.offset) lowest = found;
   }

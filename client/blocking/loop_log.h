@@ -39,7 +39,7 @@ class LoopLog {
   struct Unfinished {
     std::int64_t offset = 0;  // the first of its partition
     bool is_in_hand = false;  // the loop has stopped at this record
-    bool has_thrown = false;
+    bool has_failed = false;  // by an exception, and no later loop may have handled it
   };
   using Partitions = std::map<const Checkpoint*, Unfinished>;
 
@@ -62,9 +62,10 @@ class LoopLog {
   struct Pass : BatchPass {
     std::shared_ptr<LoopLog> log;  // until it is left
     std::shared_ptr<const BatchSource> source;
-    const CallingThread* thread = nullptr;
+    std::uint64_t thread = 0;
     int exceptions = std::uncaught_exceptions();
     bool has_thrown = false;
+    bool is_followed = false;  // by another loop
     std::set<const Checkpoint*> sought;
 
     [[nodiscard]] bool is_left() const { return log == nullptr; }
@@ -78,7 +79,7 @@ class LoopLog {
 
   // Whether it was left early, or is a loop in which this thread is now.
   [[nodiscard]] bool counts(const Pass& pass) const {
-    return pass.is_left() || (pass.thread == monitor_->current_thread() && pass.is_loop);
+    return pass.is_left() || (pass.thread == monitor_->current_thread()->number && pass.is_loop);
   }
 
   const std::shared_ptr<Monitor> monitor_;

@@ -26,6 +26,8 @@ std::exception_ptr run_unlocked(Lock& lock, const std::function<void()>& functio
 struct CallingThread {
   // It runs a rebalance callback in the middle of a batch. A producer need not know that consumer.
   bool has_unfinished_batch = false;
+  static inline std::atomic<std::uint64_t> count = 0;
+  std::uint64_t number = ++count;  // a later thread may get the same address, but not this
 };
 
 // Stands in for the operating system's scheduler. Only one thread or handler runs at a time.

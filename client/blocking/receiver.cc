@@ -36,8 +36,7 @@ Receiver::Receiver(Runtime& runtime)
 }
 
 Failure Receiver::may_rebalance() const {
-  if ((subscription_ == nullptr || !subscription_->in_callback) && !commits_.is_in_callback())
-    return runtime_.failure();
+  if (!is_in_callback() && !commits_.is_in_callback()) return runtime_.failure();
   return wrong_call(
       "a rebalance or commit callback has called poll(), subscribe(), assign() or close()");
 }

@@ -73,14 +73,19 @@ class Receiver {
   // In receiver_commits.cc.
   static Problem lost_before_commit();
   // The offsets of a commit() that names none.
-  [[nodiscard]] std::vector<CommittedOffset> reached_positions();
+  [[nodiscard]] std::vector<CommittedOffset> reached_positions() {
+    return assignment_.finished_part(positions(), !is_in_callback());
+  }
+  [[nodiscard]] bool is_in_callback() const { return subscription_ && subscription_->in_callback; }
   void warn_of_auto_commit(const Problem& problem);
   void commit_if_due();
   void commit_before_unassign(Lock& lock, const std::set<TopicPartition>& partitions);
   Failure await_seeks(Lock& lock, Instant deadline);
   Failure await_commit(Lock& lock, const std::vector<CommittedOffset>& offsets, Instant deadline);
   // The destructor, subscribe() and assign() run on_revoked too, perhaps in the middle of a batch.
-  [[nodiscard]] bool is_amid_batch() const;
+  [[nodiscard]] bool is_amid_batch() const {
+    return is_in_callback() && assignment_.has_open_batch();
+  }
   [[nodiscard]] Committer::Member member() const;
   // Checks offsets of the application, and adds the ids of the topics that it has read.
   [[nodiscard]] Failure adopt(std::span<CommittedOffset> offsets) const;

@@ -73,17 +73,7 @@ std::vector<CommittedOffset> Receiver::positions() {
   if (settings_.commits_stored_offsets) return assignment_.positions(false);
   assignment_.return_to_unfinished();
   std::vector<CommittedOffset> offsets = assignment_.positions(false);
-  if (subscription_ != nullptr && subscription_->in_callback)
-    assignment_.exclude_open_batch(offsets);
-  return offsets;
-}
-
-std::vector<CommittedOffset> Receiver::reached_positions() {
-  return assignment_.finished_part(positions(), !subscription_ || !subscription_->in_callback);
-}
-
-bool Receiver::is_amid_batch() const {
-  return subscription_ != nullptr && subscription_->in_callback && assignment_.has_open_batch();
+  return is_in_callback() ? assignment_.finished_part(std::move(offsets), false) : offsets;
 }
 
 void Receiver::abandon_batch(bool has_thrown) {

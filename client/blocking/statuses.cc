@@ -50,17 +50,18 @@ Problem voided_records() {
 }
 
 Problem unfinished_loop(const TopicPartition& partition) {
-  return wrong_call("the commit would include records of " + to_string(partition) +
-                        " that a loop has not finished, so nothing is committed",
-                    "commit after the loop has reached its end; if you leave it early, abort the "
-                    "transaction, seek to the unprocessed records, or drop them with "
-                    "Batch::skip_rest()");
+  return wrong_call(
+      "the commit would include records of " + to_string(partition) +
+          " that a loop has not finished, so nothing is committed",
+      "let the loop reach its end first, and search with an algorithm; after an early "
+      "exit, abort the transaction, seek to the next record, or drop the rest with "
+      "Batch::skip_rest()");
 }
 
 Problem seek_behind_commit(const TopicPartition& partition, std::int64_t committed) {
   return wrong_call("a consumer in transactions cannot seek behind offset " +
                         std::to_string(committed) + " of " + to_string(partition) +
-                        ", which its group has reached",
+                        ", where its uncommitted input begins",
                     "to process old records again, call replay(); to look at them, as for a cache, "
                     "use a second consumer");
 }

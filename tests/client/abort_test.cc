@@ -90,6 +90,7 @@ TEST_CASE_METHOD(AbortScene, "A second abort undoes a seek past void records", "
     must(it.send());
     if (polls) it.poll();
     must(it.abort());
+    CHECK_THAT(warnings, Catch::Contains("another abort before the next commit"));
     CHECK(copies_after(it) == numbers_below(6));
   });
 }

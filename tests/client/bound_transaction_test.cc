@@ -47,11 +47,12 @@ TEST_CASE_METHOD(LoopScene, "After an abort, the first uncommitted record comes 
     LoopInstance it(loop_options(settings), is_bound);
     must(it.consumer.assign({one_0}));
     std::int64_t position = -1;
-    std::int64_t committed = 0;
+    std::int64_t committed = 0;       // or skipped
     std::int64_t voided = INT64_MAX;  // the lowest offset that was polled since that commit
     const auto seek = [&] {
       position = dice.one_in(4) ? 0 : dice.between(1, 20);
       if (position < committed) return must(it.consumer.replay(one_0, position));
+      committed = position;
       must(position == 0 ? it.consumer.seek_to_beginning(one_0)
                          : it.consumer.seek(one_0, position));
     };

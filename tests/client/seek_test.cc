@@ -105,6 +105,19 @@ TEST_CASE_METHOD(SeekScene, "A replay of deleted records starts at the oldest on
   });
 }
 
+TEST_CASE_METHOD(SeekScene, "After a reset from beyond the end, a batch may be cut", "[seek]") {
+  play([&] {
+    LoopInstance it = assigned(true);
+    must(it.consumer.commit({{one_0, 100}}));
+    must(it.consumer.assign({one_0}));
+    it.poll();
+    must(it.begin());
+    must(it.consumer.seek(one_0, 1));
+    must(it.producer.commit());
+    CHECK(group_offset() == 1);
+  });
+}
+
 TEST_CASE_METHOD(SeekScene, "The start of a new group with latest counts as committed", "[seek]") {
   play([&] {
     write(numbers_below(4));
@@ -116,10 +129,26 @@ TEST_CASE_METHOD(SeekScene, "The start of a new group with latest counts as comm
   });
 }
 
+TEST_CASE_METHOD(SeekScene, "A start that a seek has chosen counts as committed", "[seek]") {
+  const bool is_bound = GENERATE(true, false);
+  const bool polls = GENERATE(true, false);
+  play([&] {
+    LoopInstance it = assigned(is_bound);
+    if (is_bound) must(it.producer.init(it.consumer));
+    must(it.consumer.seek(one_0, 6));
+    if (polls) it.poll();
+    if (is_bound) return check_refusal(it.consumer.seek(one_0, 5));
+    must(it.consumer.seek(one_0, 5));
+    it.poll();
+    check_refusal(transact(it));
+  });
+}
+
 TEST_CASE_METHOD(SeekScene, "An abort does not skip the records before a look ahead", "[seek]") {
   play([&] {
     LoopInstance it = assigned(true);
     must(it.producer.init(it.consumer));
+    self->sleep(1s);
     must(it.consumer.seek(one_0, 6));
     it.poll();
     must(it.consumer.seek(one_0, 4));

@@ -44,6 +44,11 @@ const std::map<std::string, Use> ways_to_leave{
        for (const ConsumedRecord& it : batch) fail_at_two(it);
      })},
     {"second loop", [](const Batch& batch) { loop_to_end(batch), break_at_two(batch); }},
+    {"exception, then a loop",
+     [](const Batch& batch) {
+       CHECK_THROWS(std::ranges::for_each(batch, fail_at_two));
+       loop_to_end(batch), loop_to_end(batch);
+     }},
     {"then an algorithm",
      [](const Batch& batch) {
        break_at_two(batch);
@@ -363,8 +368,8 @@ TEST_CASE_METHOD(BatchScene, "A search of a committed or void batch has no effec
 TEST_CASE_METHOD(BatchScene, "One thread's loop does not finish another's", "[batch]") {
   play([&] {
     LoopInstance it = holding({});
-    const auto later = [&] { self->sleep(10ms), loop_to_end(it.batch); };
-    self->run_threads({[&] { break_at_two(it.batch), self->sleep(1s); }, later});
+    self->run_threads({[&] { break_at_two(it.batch); }});
+    self->run_threads({[&] { loop_to_end(it.batch); }});
     CHECK(read(it.consumer) == Strings{"2", "3"});
   });
 }
