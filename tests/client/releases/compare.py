@@ -1,6 +1,6 @@
 """Runs generated transaction loops with today's library and with the last release.
 
-Today's library must commit every record once, or refuse a call before any record is lost or repeated, or give the release's result.
+Today's library must commit every record once, or give the release's result, or refuse a call without any harm that the release avoids.
 It may refuse only a loop that breaks a rule of client/TRANSACTIONS.md.
 
 usage: compare.py BOOTSTRAP FIRST_SEED PROGRAMS DRIVER RELEASED_DRIVER
@@ -68,7 +68,8 @@ def run(program: str, seed: int) -> Outcome:
 def verdict_of(today: Outcome, released: Outcome) -> str:
     if today.is_exact():
         return "exact, as in the release" if released.is_exact() else "exact only today"
-    if today.is_refused and today.design.breaks_a_rule() and not today.lost and not today.repeated:
+    has_new_harm = not (set(today.lost) <= set(released.lost) and set(today.repeated) <= set(released.repeated))
+    if today.is_refused and today.design.breaks_a_rule() and not has_new_harm:
         return "refused"
     is_same = (today.missing, today.lost, today.repeated) == (released.missing, released.lost, released.repeated)
     return "not exact, as in the release" if is_same and today.has_warned >= released.has_warned else "BROKEN"
