@@ -11,6 +11,8 @@ namespace {
 
 struct LoopFailure {};
 
+constexpr std::int64_t unknown_end = -2;  // of a warm-up, until the group has been asked
+
 class TransactionLoop {
  public:
   explicit TransactionLoop(Actor& actor) : actor_(actor) {}
@@ -22,10 +24,11 @@ class TransactionLoop {
     for (Status status = start(); actor_.is_running() && status.next < NextStep::verify;) {
       try {
         if (actor_.program.assigns && happens(4)) rewind();
-        if (may_seek_ && warms_ && happens(4)) start_warm_up();
+        if (happens(4)) start_warm_up(consumer_.assignment());
         status = poll(std::chrono::seconds(1));
         if (status.next == NextStep::close) break;
         end_warm_ups();
+        if (has_sought_back_ && happens(2)) throw LoopFailure();
         if (!work_.empty()) status = is_bound_ ? transact_bound() : transact();
       } catch (const LoopFailure&) {
         status = {NextStep::abort};
@@ -58,12 +61,18 @@ class TransactionLoop {
       const auto forget = [this](const std::vector<TopicPartition>& partitions) {
         for (const TopicPartition& it : partitions) warming_.erase(it);
       };
-      return consumer_.subscribe({topics.begin(), topics.end()}, {forget, forget, forget});
+      const auto warm = [this](const std::vector<TopicPartition>& partitions) {
+        const auto lock = actor_.lock();
+        start_warm_up(partitions);
+      };
+      return consumer_.subscribe({topics.begin(), topics.end()}, {warm, forget, forget});
     }
     std::vector<TopicPartition> partitions;
     for (const auto& it : std::span(actor_.plan.script.cluster.topics).first(topics.size()))
       for (int i = 0; i < it.partition_count; ++i) partitions.push_back({it.name, i});
-    return consumer_.assign(partitions);
+    Status status = consumer_.assign(partitions);
+    start_warm_up(partitions);
+    return status;
   }
 
   Status recover(Status status) {
@@ -100,17 +109,16 @@ class TransactionLoop {
   }
 
   // Reads one partition from its start into a cache, while the others go on working.
-  void start_warm_up() {
-    const std::vector<TopicPartition> all = consumer_.assignment();
-    if (all.empty() || !warming_.empty()) return;
-    const TopicPartition id = actor_.dice.pick(all);
-    std::int64_t end = consumer_.position(id).value_or(-1);
+  void start_warm_up(const std::vector<TopicPartition>& partitions) {
+    if (!warms_ || !may_seek_ || actor_.is_calm() || partitions.empty() || !warming_.empty())
+      return;
+    const TopicPartition id = actor_.dice.pick(partitions);
+    const std::int64_t end = consumer_.position(id).value_or(unknown_end);
     if (!(happens(2) ? consumer_.seek_to_beginning(id) : consumer_.seek(id, 0))) {
       actor_.history.paths.insert(refused_seek_path);
       return;
     }
     has_warmed_ = true;
-    if (end < 0 && !consumer_.committed(id, end)) return rewind();
     warming_[id] = end;
   }
 
@@ -124,7 +132,10 @@ class TransactionLoop {
     std::erase_if(warming_, [this](const auto& it) {
       const auto& [id, end] = it;
       if (end <= 0 || consumer_.position(id) < end) return false;
-      if (std::ranges::any_of(work_, [this](auto& record) { return !is_for_cache(record); })) {
+      const auto is_other = [&id](const client::ConsumedRecord& record) {
+        return record.topic != id.topic || record.partition != id.partition;
+      };
+      if (std::ranges::any_of(work_, is_other) || happens(2)) {
         actor_.history.paths.insert(read_past_path);
         return false;
       }
@@ -150,6 +161,8 @@ class TransactionLoop {
                                 actor_.program.time("default.api.timeout.ms") + timeout,
                                 [&] { return consumer_.poll(batch_, timeout); });
     work_ = {batch_.begin(), batch_.end()};
+    for (auto& [id, end] : warming_)
+      if (end == unknown_end && !consumer_.committed(id, end)) throw LoopFailure();
     for (const client::ConsumedRecord& it : batch_) {
       Position unknown;
       actor_.note_read(it, unknown);
@@ -254,7 +267,7 @@ class TransactionLoop {
   // An offset that the application passes in has no topic id.
   const bool may_seek_ =
       !actor_.plan.relays_both || !actor_.plan.script.has(FaultKind::delete_topic);
-  const bool warms_ = actor_.dice.one_in(3);
+  const bool warms_ = actor_.dice.one_in(2);
   std::map<TopicPartition, std::int64_t> warming_;  // the offset at which its work begins
   bool has_warmed_ = false;
   bool has_sought_back_ = false;
