@@ -31,12 +31,14 @@ struct BatchPass {
 template <class Record>
 class LoopIterator {
  public:
+  // NOLINTBEGIN(readability-identifier-naming): the standard library requires these names.
   using iterator_concept = std::contiguous_iterator_tag;
   using iterator_category = std::random_access_iterator_tag;
   using value_type = Record;
   using difference_type = std::ptrdiff_t;
   using pointer = const Record*;
   using reference = const Record&;
+  // NOLINTEND(readability-identifier-naming)
 
   LoopIterator() = default;
   explicit LoopIterator(pointer at) : at_(at) {}
