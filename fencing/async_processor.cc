@@ -1,4 +1,4 @@
-// A task ends inside the callback that takes its partition away.
+// A task ends, or is abandoned, inside the callback that takes its partition away.
 #include "fencing/async_processor.h"
 
 #include <asio/co_spawn.hpp>
@@ -66,14 +66,26 @@ client::Task<void> AsyncProcessor::run() {
                  [this](const std::exception_ptr&) { watch_ended_.set(); });
   asio::co_spawn(executor_, watch_calls(),
                  [this](const std::exception_ptr&) { call_watch_ended_.set(); });
+  asio::co_spawn(executor_, watch_stop(),
+                 [this](const std::exception_ptr&) { stop_watch_ended_.set(); });
   Result<void> ended = co_await membership_.run();
+  if (is_offline_) ended = {};  // the group removes this member when its session ends
+  stopping_.set();
   ended_.set();
   changed_.set();
+  services_->deployment.stop();
+  if (!services_->abandoned.empty()) set_offline(true);
   co_await watch_ended_.wait();
   co_await call_watch_ended_.wait();
-  services_->deployment.stop();
+  while (!services_->abandoned.empty()) {
+    changed_.reset();
+    co_await changed_.wait();
+  }
   co_await services_->fetcher.shut_down();
   co_await services_->refetcher.shut_down();
+  wound_up_.set();
+  co_await stop_watch_ended_.wait();
+  set_offline(false);
   set_warning_handlers(false);
   kept_.clear();
   if (failure_)
@@ -83,6 +95,31 @@ client::Task<void> AsyncProcessor::run() {
   if (!ended) services_->board->set_error(ended.error().text);
   services_->board->set_phase(ProcessorPhase::stopped);
   co_return ended;
+}
+
+// The tasks do not wait for the callback, because the member may be waiting for its coordinator.
+void AsyncProcessor::stop() {
+  stopping_.set();
+  for (const auto& [input, task] : tasks_) task->stop(false);
+  membership_.stop();
+}
+
+// Leaving the group gets as much time as the last flushes had.
+asio::awaitable<void> AsyncProcessor::watch_stop() {
+  co_await stopping_.wait();
+  for (const Tasks stopped = tasks_; const auto& [input, task] : stopped)
+    co_await task->wait_until_stopped();
+  client::Clock& clock = data_client_.clock();
+  const bool is_in_time =
+      co_await client::wait_until(wound_up_, clock, clock.now() + PartitionTask::stop_grace);
+  if (!is_in_time) set_offline(true);
+}
+
+void AsyncProcessor::set_offline(bool is_offline) {
+  is_offline_ = is_offline;
+  if (is_offline) set_warning_handlers(false);
+  group_client_.set_offline(is_offline);
+  data_client_.set_offline(is_offline);
 }
 
 // Heartbeats do not wait for the workers, so only this frees the partitions of a call that is
@@ -107,9 +144,9 @@ asio::awaitable<void> AsyncProcessor::watch_membership() {
     const bool has_joined = membership_.joins() > joins_at_revocation_ &&
                             membership_.metadata().generation != client::unknown_generation;
     if (has_joined && tasks_.empty()) kept_.clear();
-    const bool is_eager = options_.membership.protocol == client::GroupProtocol::eager;
-    const bool is_member = has_joined || (!is_eager && membership_.metadata().generation !=
-                                                           client::unknown_generation);
+    const bool is_member =
+        has_joined || (!membership_.is_eager() &&
+                       membership_.metadata().generation != client::unknown_generation);
     if (is_member || !tasks_.empty())
       services_->board->set_phase(ProcessorPhase::running);
     else
@@ -123,7 +160,7 @@ asio::awaitable<void> AsyncProcessor::watch_membership() {
     if (has_changed || !is_member) continue;
     // The group revokes the partitions of a deleted topic, possibly before a task has noticed it.
     const Result<void> exists = co_await services_->topics.check_input_exists();
-    if (!exists)
+    if (!exists && !is_offline_)
       fail(exists.error(), {EventCause::lookup_failed, exists.error().text, EventAction::failed});
   }
 }
@@ -165,10 +202,12 @@ void AsyncProcessor::start_task(const TopicPartition& input) {
   if (const auto learned = limits_.find(input); learned != limits_.end())
     task->state()->limits = learned->second;
   tasks_[input] = task;
+  if (stopping_.is_set()) task->stop(false);
   asio::co_spawn(executor_, task->run(),
                  [this, task](const std::exception_ptr& thrown, const Result<void>& ended) {
                    if (thrown) std::rethrow_exception(thrown);
                    if (!ended) fail(ended.error(), task->stop_cause());
+                   if (task->is_abandoned()) changed_.set();
                  });
 }
 
@@ -182,12 +221,14 @@ asio::awaitable<void> AsyncProcessor::start_tasks(Partitions partitions) {
 }
 
 asio::awaitable<void> AsyncProcessor::stop_tasks(Partitions partitions, bool is_lost) {
-  const bool may_return = is_lost || options_.membership.protocol == client::GroupProtocol::eager;
+  const bool may_return = is_lost || membership_.is_eager();
   for (const TopicPartition& input : partitions) tasks_.at(input)->stop(is_lost);
   for (const TopicPartition& input : partitions) {
-    co_await tasks_.at(input)->wait_until_stopped();
-    if (may_return) kept_[input] = tasks_.at(input)->state();
-    limits_.insert_or_assign(input, tasks_.at(input)->state()->limits);
+    PartitionTask& task = *tasks_.at(input);
+    co_await task.wait_until_stopped();
+    if (may_return && !task.is_abandoned()) kept_[input] = task.state();
+    if (task.failure()) fail(*task.failure(), task.stop_cause());
+    limits_.insert_or_assign(input, task.state()->limits);
     tasks_.erase(input);
     services_->topics.note_revocation();
   }

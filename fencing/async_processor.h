@@ -31,9 +31,11 @@ class AsyncProcessor {
 
   // As Processor::run(). A permanent error on one partition stops all of them.
   client::Task<void> run();
-  void stop() { membership_.stop(); }
+  // run() then waits for the brokers for at most twice PartitionTask::stop_grace.
+  void stop();
 
   [[nodiscard]] const client::GroupMembership& membership() const { return membership_; }
+  [[nodiscard]] bool is_stopping() const { return stopping_.is_set(); }
   [[nodiscard]] const Tasks& tasks() const { return tasks_; }
   // May be called from any thread that may read the clock.
   [[nodiscard]] ProcessorStatus status() const;
@@ -49,6 +51,8 @@ class AsyncProcessor {
   asio::awaitable<void> stop_tasks(Partitions partitions, bool is_lost);
   asio::awaitable<void> watch_membership();
   asio::awaitable<void> watch_calls();
+  asio::awaitable<void> watch_stop();
+  void set_offline(bool is_offline);
   void fail(const Error& error, const ProcessorEvent& cause);
   void set_warning_handlers(bool is_on);
 
@@ -73,6 +77,10 @@ class AsyncProcessor {
   client::Event changed_;  // tasks_ or ended_
   client::Event watch_ended_;
   client::Event call_watch_ended_;
+  client::Event stopping_{executor_};
+  client::Event wound_up_{executor_};  // nothing uses the clients any more
+  client::Event stop_watch_ended_{executor_};
+  bool is_offline_ = false;
 };
 
 }  // namespace fencepost::fencing

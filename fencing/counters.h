@@ -33,6 +33,7 @@ struct ProcessorCounters {
   Counter dropped_ahead = 0;     // those of them that were rolled back because that flush failed
   Counter late_records = 0;      // behind the watermark, and committed
   Counter reread_records = 0;    // fetched again by a later stage, for those that had to wait
+  Counter abandoned_partitions = 0;  // given up without waiting any longer for the brokers
 };
 
 }  // namespace fencepost::fencing

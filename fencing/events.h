@@ -81,6 +81,7 @@ enum class EventAction {
   paused,
   skipped,
   dead_lettered,
+  blocked,  // by RetryLater
 };
 
 struct ProcessorEvent {

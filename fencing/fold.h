@@ -6,6 +6,7 @@
 #include <functional>
 #include <optional>
 #include <span>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 
@@ -36,12 +37,20 @@ struct InputRecord {
 using KeyState = std::optional<std::string_view>;  // nothing: the key has no state
 using NewState = std::optional<std::string>;       // nothing: remove the key
 
+// Throw it from a fold, a timer callback or event_time for a failure that will pass, such as a
+// database that is down. The call has no effect, and its partition repeats it until it succeeds.
+class RetryLater : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
+
 // Each record takes effect exactly once, but the fold may be called for it again after a failure,
-// so it should have no side effects. An exception makes the record a bad one; see BadRecordPolicy.
+// so it should have no side effects. Any other exception makes the record a bad one; see
+// BadRecordPolicy.
 using Fold = std::function<NewState(KeyState state, const InputRecord& record)>;
 
 // Returns a record's time in milliseconds since 1970, or 0 or less if it has none. It must depend
-// on the record alone. An exception makes the record a bad one.
+// on the record alone. It may throw as a fold may.
 using EventTimeFunction = std::function<std::int64_t(const InputRecord& record)>;
 
 inline InputRecord to_input_record(const protocol::Record& record, std::int32_t partition) {

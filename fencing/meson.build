@@ -49,6 +49,7 @@ fencing_sources = files(
   'partition/topic_watch.cc',
   'partition/workers.cc',
   'runtime/memory_watch.cc',
+  'runtime/policy_settings.cc',
   'runtime/processor.cc',
   'runtime/settings.cc',
   'runtime/test_driver.cc',

@@ -17,6 +17,7 @@ enum class PartitionPhase {
   stalled,  // has work, and has made no progress for some time; it keeps retrying
   paused,   // at a bad record
   failed,   // the reason why the Processor stops
+  blocked,  // at a record or timer whose call has thrown RetryLater; it keeps trying
 };
 
 enum class ProcessorPhase {

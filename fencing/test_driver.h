@@ -48,8 +48,9 @@ class TestDriver {
   // The wall clock moves forward to `read_at_ms`. Errors: invalid_argument or io for a
   // wrong setting; refused for a bad record or timer under the policies stop and pause. That one
   // has no effect: after a bad record the test may go on, but a bad timer stays due, and so does a
-  // bad record that has waited for its turn. Also stalled, once a call has fired 100,000 more
-  // timers than there are keys; the rest is left undone.
+  // bad record that has waited for its turn. RetryLater acts alike under every policy, and returns
+  // stalled. Also stalled, once a call has fired 100,000 more timers than there are keys; the rest
+  // is left undone.
   Result<void> feed(const TestRecord& record);
   // Fires the timers up to that time. In event time it acts as records that confirm the time, so
   // the grace applies; otherwise it sets the wall clock. Errors: as feed().

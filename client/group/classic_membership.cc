@@ -91,11 +91,12 @@ asio::awaitable<void> join_round(MembershipPointer state, Result<RoundEnd>* end)
 asio::awaitable<bool> take_assignment(MembershipPointer state) {
   state->cluster.note_rebalance(state->options.member.group_id);
   const bool had_other_topics = state->member.drop_unsubscribed();
-  const std::vector<TopicPartition> target = state->member.assignment();
+  const std::vector<TopicPartition> target =
+      without(state->member.assignment(), state->member.moving());
   std::vector<TopicPartition> revoked = without(state->owned, target);
   std::vector<TopicPartition> added = without(target, state->owned);
   const bool gives_up = !revoked.empty();
-  state->grant(state->member.member_id(), state->member.generation(), target);
+  state->grant(state->member.member_id(), state->member.generation(), state->member.assignment());
   co_await call_back(state, state->callbacks.on_revoked, std::move(revoked), beat_once);
   state->owned = target;
   state->update_shown_generation();
@@ -151,8 +152,7 @@ Task<void> take_part(MembershipPointer state) {
   Result<RoundEnd> round = RoundEnd::failed;
   const std::function<asio::awaitable<void>()> join = [&] { return join_round(state, &round); };
   while (true) {
-    if (state->options.protocol == GroupProtocol::eager && !state->is_lost)
-      co_await give_up_all(state);
+    if (state->is_eager() && !state->is_lost) co_await give_up_all(state);
     co_await settle_losses(state);
     if (state->is_stopping) co_return Result<void>();
     co_await run_with_heartbeats(state, join, follow_coordinator);

@@ -22,6 +22,8 @@ const char* name_of(Assignor assignor) {
       return "cooperative-sticky";
     case Assignor::round_robin:
       return "roundrobin";
+    case Assignor::handover:
+      return "fencepost-handover";
   }
   return "";
 }
@@ -94,9 +96,10 @@ protocol::JoinGroupRequest GroupMember::join_request(const MemberOverrides& over
     protocol.name = name_of(it);
     // A follower starts a rebalance only if its metadata differs from the last, as the generation
     // does.
-    protocol.metadata = it == Assignor::cooperative_sticky || wants_rebalance_
-                            ? encode_subscription(options_.topics, owned_, generation)
-                            : encode_subscription(options_.topics);
+    protocol.metadata =
+        it == Assignor::cooperative_sticky || it == Assignor::handover || wants_rebalance_
+            ? encode_subscription(options_.topics, owned_, generation)
+            : encode_subscription(options_.topics);
   }
   return request;
 }
@@ -222,19 +225,22 @@ Task<std::vector<protocol::SyncGroupRequest::SyncGroupRequestAssignment>> GroupM
   if (!counts) co_return counts.error();
   partition_counts_ = std::move(*counts);
   std::vector<protocol::SyncGroupRequest::SyncGroupRequestAssignment> assignments;
-  const Assignor assignor = selected_.value_or(options_.assignor);
-  const auto assigned =
-      assignor == Assignor::round_robin ? assign_round_robin(subscribers, partition_counts_)
-      : assignor == Assignor::range     ? assign_ranges(subscribers, partition_counts_)
-                                        : assign_cooperatively(subscribers, partition_counts_);
+  std::map<std::string, std::vector<TopicPartition>> moving;
+  const auto assigned = assignor() == Assignor::round_robin
+                            ? assign_round_robin(subscribers, partition_counts_)
+                        : assignor() == Assignor::range
+                            ? assign_ranges(subscribers, partition_counts_)
+                            : assign_cooperatively(subscribers, partition_counts_, &moving);
   const std::set<std::string> revoking = revoking_static_members(subscribers, assigned);
   std::ranges::sort(subscribers, {}, &Subscriber::member_id);
   for (const Subscriber& it : subscribers) {
     auto& assignment = assignments.emplace_back();
     assignment.member_id = it.member_id.substr(1);
     assignment.assignment =
-        encode_assignment(assigned.at(it.member_id), revoking.contains(it.member_id),
-                          it.group_instance_id ? basis_of(it.topics, partition_counts_) : "");
+        assignor() == Assignor::handover && moving.contains(it.member_id)
+            ? encode_handover(assigned.at(it.member_id), moving.at(it.member_id))
+            : encode_assignment(assigned.at(it.member_id), revoking.contains(it.member_id),
+                                it.group_instance_id ? basis_of(it.topics, partition_counts_) : "");
   }
   co_return assignments;
 }
@@ -252,7 +258,7 @@ Task<protocol::SyncGroupResponse> GroupMember::sync_group(MemberOverrides overri
   request.member_id = shown.member_id;
   request.group_instance_id = shown.group_instance_id;
   request.protocol_type = consumer_protocol_type;
-  request.protocol_name = name_of(selected_.value_or(options_.assignor));
+  request.protocol_name = name_of(assignor());
   if (is_leader()) {
     Result<std::vector<protocol::SyncGroupRequest::SyncGroupRequestAssignment>> assigned =
         co_await assign(client_order);
@@ -267,6 +273,7 @@ Task<protocol::SyncGroupResponse> GroupMember::sync_group(MemberOverrides overri
   Result<std::vector<TopicPartition>> partitions = decode_assignment(response->assignment);
   if (!partitions) co_return partitions.error();
   assignment_ = std::move(partitions).value();
+  moving_ = moving_in(response->assignment);
   basis_ = basis_in(response->assignment);
   must_rejoin_ = assignment_asks_to_rejoin(response->assignment);
   co_return response;

@@ -27,6 +27,9 @@ enum class Assignor {
   range,
   cooperative_sticky,  // members keep what they have; what moves is first given up (KIP-429)
   round_robin,
+  // As cooperative_sticky, but a partition that moves stays assigned to its owner for one more
+  // generation, under which the owner can still commit it. No other client has it.
+  handover,
 };
 
 struct GroupMemberOptions {
@@ -109,6 +112,10 @@ class GroupMember {
   const std::string& member_id() const { return member_id_; }
   std::int32_t generation() const { return generation_; }
   const std::vector<TopicPartition>& assignment() const { return assignment_; }
+  // The part of the assignment that this member has to give up; see Assignor::handover.
+  const std::vector<TopicPartition>& moving() const { return moving_; }
+  // The one that the group has selected in the last round.
+  Assignor assignor() const { return selected_.value_or(options_.assignor); }
   // Whether the last assignment needs a follow-up rebalance, which this member has to start.
   bool must_rejoin() const { return must_rejoin_; }
   bool is_leader() const { return !member_id_.empty() && member_id_ == leader_id_; }
@@ -139,6 +146,7 @@ class GroupMember {
   std::vector<protocol::JoinGroupResponse::JoinGroupResponseMember> members_;  // of the leader
   std::map<std::string, int> partition_counts_;  // by topic, as first seen in this generation
   std::vector<TopicPartition> assignment_;
+  std::vector<TopicPartition> moving_;
   std::vector<TopicPartition> owned_;
 };
 

@@ -16,10 +16,14 @@ namespace {
 
 GroupMembershipOptions with_assignor(GroupMembershipOptions options) {
   Assignor& assignor = options.member.assignor;
-  if (options.protocol == GroupProtocol::cooperative)
+  if (options.protocol == GroupProtocol::handover) {
+    assignor = Assignor::handover;
+    options.member.other_assignors = {Assignor::range};
+  } else if (options.protocol == GroupProtocol::cooperative) {
     assignor = Assignor::cooperative_sticky;
-  else if (assignor == Assignor::cooperative_sticky && options.member.other_assignors.empty())
+  } else if (assignor == Assignor::cooperative_sticky && options.member.other_assignors.empty()) {
     assignor = Assignor::range;
+  }
   return options;
 }
 
@@ -261,6 +265,10 @@ GroupMetadata GroupMembership::newest_metadata() const {
 bool GroupMembership::is_confirmed() const {
   return state_->newest_generation != unknown_generation &&
          state_->cluster.clock().now() < state_->confirmed_at + state_->session_timeout();
+}
+
+bool GroupMembership::is_eager() const {
+  return state_->is_eager();
 }
 
 bool GroupMembership::is_rejoining() const {

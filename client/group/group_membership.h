@@ -19,6 +19,9 @@ enum class GroupProtocol {
   eager,        // every rebalance gives up everything first
   cooperative,  // what stays is never given up (KIP-429)
   consumer,     // the brokers assign, member by member (KIP-848, Kafka 4.0)
+  // Cooperative with Assignor::handover, and eager with range while any member lacks that. Only for
+  // members whose every write is fenced: the round that changes to range revokes too late.
+  handover,
 };
 
 // What to do about partitions. The member heartbeats meanwhile, and the rebalance goes on when the
@@ -78,8 +81,8 @@ class GroupMembership {
 
   // The metadata for a commit on that partition: the newest generation (or member epoch) whose
   // assignment gave it to this member. Inside on_revoked that generation is still current in an
-  // eager or consumer rebalance. In a cooperative one it is over, and the commit is fenced: the
-  // group leader may have reassigned the partition already.
+  // eager, consumer or handover rebalance. In a cooperative one it is over, and the commit is
+  // fenced: the group leader may have reassigned the partition already.
   GroupMetadata metadata_for(const TopicPartition& partition) const;
   // The same for all owned partitions together, including those that are being revoked. During a
   // cooperative on_revoked it therefore fences the partitions that stay as well.
@@ -91,6 +94,8 @@ class GroupMembership {
   // Whether the coordinator has confirmed this member within the session timeout. Otherwise its
   // partitions may be another's. They are lost when a request fails after that time.
   bool is_confirmed() const;
+  // Whether the next rebalance begins by revoking all partitions.
+  bool is_eager() const;
   // Whether a cooperative member is between two assignments and still has partitions. stop() then
   // abandons the round, so a commit in on_revoked may have a generation that is over.
   bool is_rejoining() const;

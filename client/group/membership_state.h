@@ -62,6 +62,10 @@ struct MembershipState {
     return std::max(options.member.session_timeout,
                     is_known ? Duration() : 3 * options.heartbeat_interval);
   }
+  bool is_eager() const {
+    return options.protocol == GroupProtocol::eager ||
+           (options.protocol == GroupProtocol::handover && member.assignor() != Assignor::handover);
+  }
   void note_success() {
     confirmed_at = asked_at;
     backoff.reset();

@@ -146,9 +146,31 @@ SharedBytes encode_assignment(const std::vector<TopicPartition>& partitions, boo
   return encode(assignment);
 }
 
+// The user data continues with the moving partitions.
+SharedBytes encode_handover(std::vector<TopicPartition> staying,
+                            std::vector<TopicPartition> moving) {
+  staying.insert(staying.end(), moving.begin(), moving.end());
+  std::ranges::sort(staying);
+  std::ranges::sort(moving);
+  ConsumerProtocolAssignment assignment;
+  assignment.user_data =
+      SharedBytes::copy_of(std::string(rejoin_user_data).append(encode_assignment(moving).text()));
+  append_by_topic(staying, &assignment.assigned_partitions);
+  return encode(assignment);
+}
+
+std::vector<TopicPartition> moving_in(const SharedBytes& assignment) {
+  if (!assignment_asks_to_rejoin(assignment)) return {};
+  const SharedBytes data = *decode<ConsumerProtocolAssignment>(assignment)->user_data;
+  Result<std::vector<TopicPartition>> moving =
+      decode_assignment(data.slice(rejoin_user_data.size(), data.size() - rejoin_user_data.size()));
+  return moving ? std::move(*moving) : std::vector<TopicPartition>();
+}
+
 bool assignment_asks_to_rejoin(const SharedBytes& bytes) {
   const Result<ConsumerProtocolAssignment> assignment = decode<ConsumerProtocolAssignment>(bytes);
-  return assignment && assignment->user_data && assignment->user_data->text() == rejoin_user_data;
+  return assignment && assignment->user_data &&
+         assignment->user_data->text().starts_with(rejoin_user_data);
 }
 
 std::string basis_of(std::vector<std::string> topics,

@@ -41,6 +41,10 @@ Result<Subscriber> decode_subscription(const SharedBytes& bytes);
 // `asks_to_rejoin`, or else `basis`, goes into the user data, which other clients' members ignore.
 SharedBytes encode_assignment(const std::vector<TopicPartition>& partitions,
                               bool asks_to_rejoin = false, const std::string& basis = {});
+// The member is assigned both lists. It has to give `moving` up, and then to rejoin.
+SharedBytes encode_handover(std::vector<TopicPartition> staying,
+                            std::vector<TopicPartition> moving);
+std::vector<TopicPartition> moving_in(const SharedBytes& assignment);
 bool assignment_asks_to_rejoin(const SharedBytes& bytes);
 // A digest of a member's topics and their partition counts. A static member that restarts gets its
 // old assignment without a rebalance (KIP-345), and sees by this whether that still fits.

@@ -63,7 +63,8 @@ void even_out(std::vector<Share>& shares) {
 }  // namespace
 
 std::map<std::string, std::vector<TopicPartition>> assign_cooperatively(
-    std::vector<Subscriber> subscribers, const std::map<std::string, int>& partition_counts) {
+    std::vector<Subscriber> subscribers, const std::map<std::string, int>& partition_counts,
+    std::map<std::string, std::vector<TopicPartition>>* moving) {
   std::ranges::sort(subscribers, {}, &Subscriber::member_id);
   std::vector<Share> shares;
   shares.reserve(subscribers.size());
@@ -88,8 +89,11 @@ std::map<std::string, std::vector<TopicPartition>> assign_cooperatively(
   std::map<std::string, std::vector<TopicPartition>> assigned;
   for (Share& share : shares) {
     // Its owner learns from this assignment that it has to give it up; then the group rebalances.
-    std::erase_if(share.partitions,
-                  [&](const TopicPartition& it) { return owners[it] && owners[it] != &share; });
+    std::erase_if(share.partitions, [&](const TopicPartition& it) {
+      const bool moves = owners[it] && owners[it] != &share;
+      if (moves && moving != nullptr) (*moving)[owners[it]->member->member_id].push_back(it);
+      return moves;
+    });
     std::ranges::sort(share.partitions);
     assigned[share.member->member_id] = std::move(share.partitions);
   }

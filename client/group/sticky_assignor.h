@@ -12,8 +12,10 @@
 
 namespace fencepost::client {
 
-// By member id. A topic without a partition count is left out.
+// By member id. A topic without a partition count is left out. `moving` gets the partitions that
+// nobody is assigned because they change hands, by their owner.
 std::map<std::string, std::vector<TopicPartition>> assign_cooperatively(
-    std::vector<Subscriber> subscribers, const std::map<std::string, int>& partition_counts);
+    std::vector<Subscriber> subscribers, const std::map<std::string, int>& partition_counts,
+    std::map<std::string, std::vector<TopicPartition>>* moving = nullptr);
 
 }  // namespace fencepost::client

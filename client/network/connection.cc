@@ -54,6 +54,7 @@ struct Exchange {
   Frame frame;
   bool is_answered = true;  // the broker answers it
   Instant begun{};          // from when on it may be answered
+  const bool* is_cut_off = nullptr;
   std::optional<Result<SharedBytes>> outcome;
   Event done;
 
@@ -210,6 +211,11 @@ asio::awaitable<void> write_requests(std::shared_ptr<State> state) {
   while (co_await wait_for_request(state)) {
     std::shared_ptr<Exchange> next = state->outgoing.front();
     state->outgoing.pop_front();
+    if (next->is_cut_off != nullptr && *next->is_cut_off) {
+      next->finish(Error{ErrorKind::io,
+                         state->unsent(next->key, next->version, "its sender was cut off").text});
+      continue;
+    }
     // From here on it may reach the broker, even when send() fails.
     if (next->is_answered) state->in_flight.push_back(next);
     Frame frame = std::move(next->frame);
@@ -269,6 +275,7 @@ Task<SharedBytes> run_exchange(std::shared_ptr<State> state, ApiKey key, int ver
   auto waiting =
       std::make_shared<Exchange>(state->executor, state->next_correlation_id++, key, version);
   waiting->is_answered = is_answered;
+  waiting->is_cut_off = options.is_cut_off;
   const Duration timeout = options.timeout.value_or(state->options.request_timeout);
   const std::size_t bytes = body.size();
   Observer* const observer = state->options.observer.get();

@@ -45,6 +45,8 @@ struct CallOptions {
   bool own_connection = false;        // on a connection of its own: nothing waits behind it
   Instant deadline = Instant::max();  // lookups end then, and the request is not sent later
   bool confirms_coordinator = false;  // cannot_connect if another broker names a different one
+  // Once it is true, the request is not sent, and the call ends with io. It must outlive the call.
+  const bool* is_cut_off = nullptr;
 };
 
 // Every call ends with an answer or one of these errors:

@@ -43,6 +43,8 @@ struct PipelineOptions {
   std::function<void(const std::function<void()>&)> run_unlocked = {};
   std::optional<int> compression_level = std::nullopt;  // as for Codecs::set_level()
   CodecWorkers* workers = nullptr;  // if set, they compress all but small requests
+  // Once it is true, the producer sends nothing more, as if its process had died.
+  const bool* is_cut_off = nullptr;
 };
 
 // All its coroutines hold it by shared_ptr; the session's cluster must outlive them: shut_down()

@@ -40,6 +40,7 @@ struct TransactionalProducer::State {
         pipeline(std::make_shared<ProducePipeline>(std::move(executor), used, session,
                                                    options.pipeline)) {
     session->limit_transaction_version(options.transaction_version_max);
+    session->cut_off_when(options.pipeline.is_cut_off);
   }
 
   ClusterClient& cluster;

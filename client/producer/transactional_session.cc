@@ -189,7 +189,7 @@ Task<protocol::InitProducerIdResponse> TransactionalSession::init_producer_id(
   request.producer_id = overrides.producer_id.value_or(protocol::no_producer_id);
   request.producer_epoch = overrides.producer_epoch.value_or(protocol::no_producer_epoch);
   Result<protocol::InitProducerIdResponse> response =
-      co_await broker.value()->call(std::move(request), overrides.call);
+      co_await broker.value()->call(std::move(request), own(overrides.call));
   if (response.ok() && response->error_code == ErrorCode::none && this_call == identity_calls_) {
     identity_ = ProducerIdentity{response->producer_id, response->producer_epoch};
     begin_transaction();
@@ -220,7 +220,7 @@ Task<protocol::AddPartitionsToTxnResponse> TransactionalSession::add_partitions_
     request.v3_and_below_topics = by_topic(partitions);
   }
   co_return co_await broker.value()->call_exactly(std::move(request), version.value(),
-                                                  overrides.call);
+                                                  own(overrides.call));
 }
 
 Task<protocol::ProduceResponse> TransactionalSession::produce(ProduceCall call) {
@@ -258,7 +258,7 @@ Task<protocol::ProduceResponse> TransactionalSession::produce(ProduceCall call) 
       produce_request(call, topic_id, is_transactional ? transactional_id_ : std::nullopt,
                       protocol::build_batch(batch, call.records));
   Result<protocol::ProduceResponse> response =
-      co_await send_produce(leader.value(), std::move(request), options);
+      co_await send_produce(leader.value(), std::move(request), own(options));
   const bool is_in_doubt = !is_not_appended(response);
   if (is_remembered && !is_in_doubt && sequences_[key] == advance_sequence(sequence, count))
     sequences_[key] = sequence;
@@ -300,7 +300,7 @@ Task<protocol::ProduceResponse> TransactionalSession::produce_batches(
     data.records = protocol::Records{std::move(batch.bytes)};
   }
   Result<protocol::ProduceResponse> response =
-      co_await send_produce(std::move(leader), std::move(request), options);
+      co_await send_produce(std::move(leader), std::move(request), own(options));
   if (response.ok()) name_topics(*response);
   co_return response;
 }
@@ -316,7 +316,7 @@ Task<protocol::AddOffsetsToTxnResponse> TransactionalSession::add_offsets_to_txn
   request.producer_id = identity.id;
   request.producer_epoch = identity.epoch;
   request.group_id = std::move(group_id);
-  co_return co_await broker.value()->call(std::move(request), overrides.call);
+  co_return co_await broker.value()->call(std::move(request), own(overrides.call));
 }
 
 Task<protocol::TxnOffsetCommitResponse> TransactionalSession::txn_offset_commit(
@@ -349,7 +349,7 @@ Task<protocol::TxnOffsetCommitResponse> TransactionalSession::txn_offset_commit_
   request.producer_id = identity.id;
   request.producer_epoch = identity.epoch;
   Result<protocol::TxnOffsetCommitResponse> response =
-      co_await broker.value()->call(std::move(request), options);
+      co_await broker.value()->call(std::move(request), own(options));
   if (response.ok())
     for (auto& topic : response->topics)
       if (topic.name.empty()) topic.name = cluster_->topic_name(topic.topic_id);
@@ -371,7 +371,7 @@ Task<protocol::EndTxnResponse> TransactionalSession::end_txn(bool committed,
   request.producer_epoch = identity.epoch;
   request.committed = committed;
   Result<protocol::EndTxnResponse> response =
-      co_await broker.value()->call(std::move(request), options);
+      co_await broker.value()->call(std::move(request), own(options));
   if (response.ok() && response->error_code == ErrorCode::none) begin_transaction();
   const bool is_own = !overrides.producer_id.has_value() && !overrides.producer_epoch.has_value();
   if (is_own && response.ok() && response->error_code == ErrorCode::none &&

@@ -125,6 +125,8 @@ class TransactionalSession {
   bool needs_add_partitions() const { return transaction_version() < 2; }
   // Behaves as a client that knows no higher transaction version.
   void limit_transaction_version(int version_max) { transaction_version_max_ = version_max; }
+  // Applies CallOptions::is_cut_off to every request with a response.
+  void cut_off_when(const bool* is_cut_off) { is_cut_off_ = is_cut_off; }
   // The next request is a new transaction's first; done by each success of init_producer_id and
   // end_txn.
   void begin_transaction() { begun_version_.reset(); }
@@ -138,6 +140,10 @@ class TransactionalSession {
   using SequenceKey = std::pair<ProducerIdentity, TopicPartition>;
 
   ProducerIdentity identity_of(const ProducerOverrides& overrides) const;
+  CallOptions own(CallOptions options) const {
+    options.is_cut_off = is_cut_off_;
+    return options;
+  }
   int transaction_version() const {
     return begun_version_.value_or(
         std::min(cluster_->transaction_version(), transaction_version_max_));
@@ -154,6 +160,7 @@ class TransactionalSession {
   std::uint64_t identity_calls_ = 0;  // those that may change the identity, ever begun
   std::optional<int> begun_version_;  // of the open transaction
   int transaction_version_max_ = 2;
+  const bool* is_cut_off_ = nullptr;
   // The next sequence; it begins at 0 for each producer id, epoch and partition.
   std::map<SequenceKey, std::int32_t> sequences_;
 };

@@ -146,6 +146,8 @@ class ClusterClient {
   void close();
   // As close(), but also ends those pauses and attempts to connect at once.
   void interrupt();
+  // Going offline interrupts, and then fails every call with io, which no loop retries.
+  void set_offline(bool is_offline);
   // Producers, fetchers and group members hold a lease until they shut down. Releasing the last one
   // closes the connections that nobody holds, so that io_context::run() can return.
   using Lease = std::shared_ptr<void>;
@@ -222,7 +224,8 @@ class ClusterClient {
   std::int64_t features_epoch_ = -1;
   int transaction_version_ = 0;
   bool has_reached_advertised_ = false;  // an address that is not a bootstrap server
-  int closings_ = 0;                     // how often close() was called
+  bool is_offline_ = false;
+  int closings_ = 0;  // how often close() was called
   std::vector<std::weak_ptr<std::function<void()>>> interruptions_;
   std::function<void(const std::string&)> warning_handler_;
   WarningLimiter warnings_;

@@ -156,6 +156,7 @@ Error ClusterClient::note_connect_failure(Error error, const std::vector<Address
 }
 
 Task<std::shared_ptr<Connection>> ClusterClient::open(std::vector<Address> servers) {
+  if (is_offline_) co_return Error{ErrorKind::io, "the cluster client is offline"};
   const int closings = closings_;
   const Interruption interruption = new_interruption();
   const Instant began = clock_.now();

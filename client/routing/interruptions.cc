@@ -14,6 +14,11 @@ void ClusterClient::interrupt() {
       (*interruption)();
 }
 
+void ClusterClient::set_offline(bool is_offline) {
+  is_offline_ = is_offline;
+  if (is_offline) interrupt();
+}
+
 Interruption ClusterClient::new_interruption() {
   if (interruptions_.size() == interruptions_.capacity())
     std::erase_if(interruptions_, [](const auto& it) { return it.expired(); });

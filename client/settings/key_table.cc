@@ -52,6 +52,8 @@ constexpr auto java = SettingKey::Spelling::java;
 
 constexpr std::string_view kerberos = "Selects `GSSAPI` if there is no mechanism and no password";
 constexpr std::string_view token_source = "A [token source](REFERENCE.md#oauth)";
+constexpr std::string_view safety_policy =
+    "Overrides that [safety policy](../fencing/REFERENCE.md#safety-policies)";
 constexpr std::string_view other_grant =
     "Logins other than client credentials need a token command";
 // kcat's files may put it before a setting of librdkafka's topics.
@@ -158,7 +160,8 @@ constexpr SettingKey rows[] = {
     {"partition.assignment.strategy", text, "range", readers,
      "`range`, `roundrobin`, `cooperative-sticky` or a list. With several, the group selects one, "
      "and every rebalance revokes all partitions. Java's class names work too. Unsupported with "
-     "`group.protocol=consumer`"},
+     "`group.protocol=consumer`. A Processor has [its own "
+     "default](../fencing/REFERENCE.md#rebalances)"},
     {"session.timeout.ms", timeout, "45000", readers,
      "A member without a confirmed heartbeat for this long gets no records. With the consumer "
      "protocol, set it to the brokers' `group.consumer.session.timeout.ms`"},
@@ -236,6 +239,15 @@ constexpr SettingKey rows[] = {
     {"state.adopt", text, "", processor,
      "Any new label: each partition [adopts its state](../fencing/RUNBOOK.md#adopting-state) once",
      exclusive},
+    {"on.bad.record", choice("stop pause skip dead_letter"), "", processor,
+     "Overrides `options.on_bad_record`; see [bad records](../fencing/README.md#when-a-fold-fails)",
+     exclusive},
+    {"dead.letters", text, "", processor, "Overrides `options.dead_letters`", exclusive},
+    {"on.missing.offset", choice("refuse earliest latest"), "", processor, safety_policy,
+     exclusive},
+    {"on.data.loss", choice("refuse earliest latest"), "", processor, safety_policy, exclusive},
+    {"on.added.partitions", choice("refuse warn"), "", processor, safety_policy, exclusive},
+    {"requires.compaction", boolean, "", processor, safety_policy, exclusive},
     {"threads", number(1, 256), "1", processor,
      "How many partitions are [folded at once](../fencing/REFERENCE.md#threads)", exclusive},
     // TLS.

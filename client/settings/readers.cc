@@ -22,6 +22,7 @@ GroupProtocol read_group_protocol(SettingReader& reader, GroupMemberOptions& mem
           " does not apply with group.protocol=consumer, where the brokers assign"));
     return GroupProtocol::consumer;
   }
+  if (reader.role() == ClientRole::processor && !reader.is_set(key)) return GroupProtocol::handover;
   std::vector<Assignor> listed;
   for (const std::string& item : split_at(reader.text({key}), ',')) {
     const std::string_view name = trimmed(item);

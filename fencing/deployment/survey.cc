@@ -359,8 +359,8 @@ Result<Survey> declared_survey(const Topology& topology) {
                      options.snapshots};
     stage.shape.adoption = task.owner.adoption;
     stage.starts_at_end = task.owner.starts_at_end;
-    stage.accepts_added_partitions = options.safety.on_added_partitions == AddedPartitions::warn;
-    stage.accepts_data_loss = options.safety.on_data_loss != OffsetReset::refuse;
+    stage.accepts_added_partitions = task.owner.safety.on_added_partitions == AddedPartitions::warn;
+    stage.accepts_data_loss = task.owner.safety.on_data_loss != OffsetReset::refuse;
     survey.stages.push_back(std::move(stage));
     survey.accepted.insert(task.accepted_changes.begin(), task.accepted_changes.end());
   }

@@ -16,10 +16,13 @@ constexpr const char* growth_advice =
     "output: copy it to a new topic that is partitioned by key, and fold that with a new group.id "
     "and snapshot topic, or under a new name of the topology. To let moved keys start again "
     "without their state, add the partitions to the snapshot topic, and run once with the policy "
-    "on_added_partitions set to warn. A topology prints the setting for that when you restart it";
+    "on_added_partitions set to warn (on.added.partitions=warn). A topology prints the setting for "
+    "that when you restart it";
 
 std::string remedy_for(EventCause cause) {
-  std::string policy = "; to continue anyway, set the policy on_data_loss to earliest or latest";
+  std::string policy =
+      "; to continue anyway, set the policy on_data_loss to earliest or latest (the setting is "
+      "on.data.loss)";
   switch (cause) {
     case EventCause::missing_offset:
       return "";  // it depends on the offsets, so the detail has it
@@ -67,6 +70,8 @@ std::string to_string(const ProcessorEvent& event) {
              " resumes at offset " + std::to_string(event.offset) + " by the policy " + policy;
     case EventAction::paused:
       return text + "; the partition is paused";
+    case EventAction::blocked:
+      return text + "; the partition is blocked, and keeps trying";
     case EventAction::skipped:
       return text + "; skipped";
     case EventAction::dead_lettered:

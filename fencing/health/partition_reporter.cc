@@ -10,7 +10,12 @@ PartitionReporter::PartitionReporter(const PartitionTaskOptions& options, Report
   row_.status.partition = options.owner.input.partition;
 }
 
+void PartitionReporter::post() {
+  if (!is_closed_) services_.board->post(row_);
+}
+
 void PartitionReporter::info(ProcessorEvent event) const {
+  if (is_closed_) return;
   event.partition = row_.status.partition;
   options_.log(LogLevel::info, to_string(options_.owner.input) + ": " + to_string(event));
   options_.on_event(event);
@@ -28,7 +33,7 @@ void PartitionReporter::warn(EventCause cause, const Error& error) {
 void PartitionReporter::warn_of_record(const ProcessorEvent& event) {
   warn(event);
   row_.has_new_error = false;
-  services_.board->post(row_);
+  post();
 }
 
 void PartitionReporter::note_recovery_event(ProcessorEvent event) {
@@ -49,10 +54,11 @@ ProcessorEvent PartitionReporter::take_failure(EventCause fallback) {
 
 void PartitionReporter::log_warning(const ProcessorEvent& event, const std::string& prefix,
                                     int variant) {
+  if (is_closed_) return;
   row_.status.last_error = to_string(event);
   row_.status.last_cause = event.cause;
   row_.has_new_error = true;
-  services_.board->post(row_);
+  post();
   std::string kind;
   for (const int it : {static_cast<int>(event.cause), static_cast<int>(event.action), variant})
     kind += std::to_string(it) + " ";
@@ -77,12 +83,12 @@ void PartitionReporter::note_progress() {
   row_.stalls_at =
       services_.clock.now() + StatusBoard::stall_time + (is_running ? interval : Duration());
   row_.has_new_error = false;
-  services_.board->post(row_);
+  post();
 }
 
 void PartitionReporter::note_busy() {
   if (row_.stalls_at)
-    services_.board->post(row_);
+    post();
   else
     note_progress();
 }
@@ -101,7 +107,7 @@ void PartitionReporter::note_call(std::string_view name, Duration elapsed, std::
 
 void PartitionReporter::note_idle() {
   row_.stalls_at.reset();
-  services_.board->post(row_);
+  post();
 }
 
 void PartitionReporter::note_obstacle(const ProcessorEvent& event) {
@@ -115,22 +121,38 @@ void PartitionReporter::clear_obstacle() {
   note_progress();
 }
 
+void PartitionReporter::block(const ProcessorEvent& event) {
+  row_.status.phase = PartitionPhase::blocked;
+  warn(event);
+}
+
+void PartitionReporter::unblock() {
+  if (row_.status.phase != PartitionPhase::blocked) return;
+  row_.status.phase = PartitionPhase::running;
+  note_progress();
+}
+
 void PartitionReporter::set_flush_failure(const std::string& text) {
   row_.flush_failure = text;
-  services_.board->post(row_);
+  post();
 }
 
 void PartitionReporter::set_clock_problem(const std::string& text) {
   if (text == row_.status.clock_problem) return;
   row_.status.clock_problem = text;
-  services_.board->post(row_);
+  post();
 }
 
 void PartitionReporter::close(const std::optional<Error>& failure, EventCause cause) {
-  if (!failure) return services_.board->remove(row_.status.partition);
-  row_.status.last_error = failure->text;
-  row_.status.last_cause = cause;
-  set_phase(PartitionPhase::failed);
+  if (is_closed_) return;
+  if (failure) {
+    row_.status.last_error = failure->text;
+    row_.status.last_cause = cause;
+    set_phase(PartitionPhase::failed);
+  } else {
+    services_.board->remove(row_.status.partition);
+  }
+  is_closed_ = true;
 }
 
 }  // namespace fencepost::fencing

@@ -49,20 +49,25 @@ class PartitionReporter {
   // The partition is stalled until clear_obstacle(), whatever it commits.
   void note_obstacle(const ProcessorEvent& event);
   void clear_obstacle();
+  // The partition is blocked until unblock().
+  void block(const ProcessorEvent& event);
+  void unblock();
   // The partition is stalled, also during takeovers, until this is called with an empty text.
   void set_flush_failure(const std::string& text);
   // Empty when the problem has passed.
   void set_clock_problem(const std::string& text);
-  // The partition leaves the status, unless it has failed.
+  // The partition leaves the status, unless it has failed. Nothing is reported afterwards.
   void close(const std::optional<Error>& failure, EventCause cause);
 
  private:
+  void post();
   void log_warning(const ProcessorEvent& event, const std::string& prefix, int variant);
 
   const PartitionTaskOptions& options_;
   ReportServices& services_;
   StatusBoard::Row row_;
   std::optional<ProcessorEvent> failure_;
+  bool is_closed_ = false;
 };
 
 }  // namespace fencepost::fencing

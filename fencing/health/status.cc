@@ -15,6 +15,8 @@ std::string_view to_string(PartitionPhase phase) {
       return "paused";
     case PartitionPhase::failed:
       return "failed";
+    case PartitionPhase::blocked:
+      return "blocked";
   }
   return "";
 }

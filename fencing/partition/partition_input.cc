@@ -49,6 +49,7 @@ void PartitionInput::suspend() {
 client::Task<client::Fetched> PartitionInput::poll(Instant deadline) {
   if (has_stray_offset_)
     co_return malformed("a fetched record has an offset beyond the end of its batch");
+  if (std::exchange(is_paused_, false)) stream_.resume();
   Result<client::Fetched> fetched = co_await stream_.poll(deadline);
   has_records_ = fetched.ok() && fetched->error_code == protocol::ErrorCode::none;
   refill();

@@ -25,6 +25,11 @@ class PartitionInput {
   void return_to(InputPosition position);
   // Fetches nothing until the next seek().
   void suspend();
+  // Fetches no further until the next poll(), and leaves its memory to other partitions.
+  void pause() {
+    stream_.pause();
+    is_paused_ = true;
+  }
   void wake() {
     stream_.wake();
     earlier_.wake();
@@ -79,6 +84,7 @@ class PartitionInput {
   Group group_;
   protocol::Record record_;  // reused
   bool has_records_ = false;
+  bool is_paused_ = false;
   bool has_stray_offset_ = false;  // a response has ended before one of its own records
   InputPosition position_ = 0;
   InputPosition sought_ = 0;

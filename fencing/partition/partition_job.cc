@@ -38,6 +38,7 @@ asio::awaitable<void> PartitionJob::run_slice(const std::function<bool()>& step,
     co_await clock_.wait(ended_, deadline);
   is_recalled_ = true;
   if (!services_.workers->withdraw(turn_)) co_await wait_for_end();
+  note_end();
   turn_left_ -= elapsed_;
   needs_memory_ = false;
 }
@@ -49,12 +50,14 @@ void PartitionJob::recall() {
 
 asio::awaitable<void> PartitionJob::call(std::string_view name,
                                          const std::function<void()>& function) {
+  if (is_closed_) co_return;
   const std::function<bool()> once = [&function] {
     function();
     return false;
   };
   submit(services_.workers->next_turn(true), name, once);
   co_await wait_for_end();
+  note_end();
 }
 
 void PartitionJob::match_turn_to_call(Duration limit) {
@@ -68,12 +71,18 @@ void PartitionJob::submit(Workers::Turn turn, std::string_view name,
   step_ = &step;
   elapsed_ = Duration();
   is_recalled_ = false;
+  is_busy_ = true;
   ended_.reset();
   services_.workers->submit(turn, *this);
 }
 
 asio::awaitable<void> PartitionJob::wait_for_end() {
   while (!ended_.is_set()) co_await ended_.wait();
+}
+
+void PartitionJob::note_end() {
+  is_busy_ = false;
+  ended_at_ = clock_.now();
 }
 
 void PartitionJob::begin() {

@@ -27,6 +27,10 @@ class PartitionJob final : private Job {
   void recall();
   // Calls the function once, before the slices that wait. `name` is a literal.
   asio::awaitable<void> call(std::string_view name, const std::function<void()>& function);
+  // When the last slice or call ended; now, while one runs or waits for a worker.
+  [[nodiscard]] Instant busy_until() const { return is_busy_ ? clock_.now() : ended_at_; }
+  // Makes every later call() do nothing.
+  void close() { is_closed_ = true; }
   // Makes the next turn as long as the last call, up to that limit.
   void match_turn_to_call(Duration limit);
   // Warns if the last slice or call was slow. `offset` is the input's position after it.
@@ -35,6 +39,7 @@ class PartitionJob final : private Job {
  private:
   void submit(Workers::Turn turn, std::string_view name, const std::function<bool()>& step);
   asio::awaitable<void> wait_for_end();
+  void note_end();
   [[nodiscard]] bool is_ready() const override {
     return !needs_memory_ || !services_.memory.is_short();
   }
@@ -53,6 +58,9 @@ class PartitionJob final : private Job {
   const std::function<bool()>* step_ = nullptr;
   StatusBoard::Call call_;
   Duration elapsed_{};
+  Instant ended_at_{};
+  bool is_busy_ = false;
+  bool is_closed_ = false;
   std::atomic<bool> is_recalled_ = false;
   client::Event ended_;
 };

@@ -40,6 +40,7 @@ PartitionTask::PartitionTask(const asio::any_io_executor& executor,
       failures_(context_, schedule_.last(), live_, stopping_),
       flusher_(executor, context_, folder_, schedule_, failures_) {
   options_.owner.commit_interval = options_.flush.offset_interval;
+  options_.owner.pipeline.is_cut_off = &is_abandoned_;
 }
 
 client::Task<void> PartitionTask::run() {
@@ -48,6 +49,9 @@ client::Task<void> PartitionTask::run() {
           {EventCause::takeover_failed});
   if (state_->failed_flushes) reporter_.set_flush_failure(state_->failed_flushes->diagnosis);
   recovery_.begin();
+  // The fetcher has one stream for each partition.
+  while (!is_stopping() && services_->abandoned.contains(options_.owner.input.partition))
+    co_await sleep(group_poll_interval);
   while (!is_stopping() && !failure_) {
     const bool is_owned = co_await take_over();
     if (is_owned) co_await process();
@@ -60,16 +64,44 @@ client::Task<void> PartitionTask::run() {
       co_await back_off();
   }
   reporter_.close(failure_, stop_cause_.cause);
+  if (is_abandoned_) services_->abandoned.erase(options_.owner.input.partition);
   ended_.set();
   if (failure_) co_return *failure_;
   co_return Result<void>();
 }
 
 void PartitionTask::stop(bool is_lost) {
+  if (is_stopping()) return;
+  stopped_at_ = clock_.now();
   is_lost_ = is_lost;
   if (is_lost) ++services_->counters.lost_partitions;
   stopping_.set();
   folder_.interrupt();
+}
+
+asio::awaitable<void> PartitionTask::wait_until_stopped() {
+  while (!ended_.is_set() && !is_abandoned_) {
+    const Instant deadline = std::max(stopped_at_, folder_.job().busy_until()) + stop_grace;
+    if (clock_.now() >= deadline)
+      abandon();
+    else
+      co_await client::wait_until(ended_, clock_, deadline);
+  }
+}
+
+// To the brokers this looks like a crash, so the next owner's takeover settles what is left open.
+void PartitionTask::abandon() {
+  is_abandoned_ = is_lost_ = true;
+  services_->abandoned.insert(options_.owner.input.partition);
+  ++services_->counters.abandoned_partitions;
+  folder_.job().close();
+  if (std::exchange(is_counted_, false)) --services_->counters.partitions;
+  reporter_.info({EventCause::none,
+                  "given up after " + std::to_string(to_milliseconds(stop_grace)) +
+                      " ms without waiting for the brokers; the next owner continues from the last "
+                      "commit",
+                  EventAction::given_up});
+  reporter_.close(failure_, stop_cause_.cause);
 }
 
 asio::awaitable<void> PartitionTask::back_off() {
@@ -150,7 +182,7 @@ asio::awaitable<bool> PartitionTask::take_over() {
   const Result<std::optional<TakenOver>> attempt = co_await recovery_.attempt(*store_);
   const ProcessorEvent cause = reporter_.take_failure(EventCause::takeover_failed);
   if (!attempt && !is_stopping()) after_failed_takeover(attempt.error(), cause);
-  if (!attempt || !attempt->has_value()) co_return false;
+  if (!attempt || !attempt->has_value() || is_abandoned_) co_return false;
   const TakenOver& taken = attempt->value();
   folder_.resume(taken);
   schedule_.begin(taken, clock_.now());
@@ -177,6 +209,7 @@ void PartitionTask::after_failed_takeover(const Error& error, const ProcessorEve
 asio::awaitable<void> PartitionTask::process() {
   activity_ = Activity::folding;
   backoff_.reset();
+  is_counted_ = true;
   ++services_->counters.partitions;
   publish_position();
   reporter_.set_phase(PartitionPhase::running);
@@ -203,7 +236,7 @@ asio::awaitable<void> PartitionTask::process() {
         "session.timeout.ms, or one call takes max.poll.interval.ms");
   folder_.watch().reset();
   activity_ = Activity::recovering;
-  --services_->counters.partitions;
+  if (std::exchange(is_counted_, false)) --services_->counters.partitions;
 }
 
 asio::awaitable<PartitionTask::Next> PartitionTask::step() {
@@ -283,6 +316,7 @@ bool PartitionTask::is_topic_recreated() const {
 }
 
 asio::awaitable<PartitionTask::Next> PartitionTask::fetch() {
+  reporter_.unblock();  // a timer of the wall clock may no longer be due
   publish_position();
   if (folder_.watch().needs_report() && input_.is_at_stable_end())
     co_await folder_.watch().report_open_transaction();
@@ -354,6 +388,8 @@ asio::awaitable<PartitionTask::Next> PartitionTask::fold_slice(bool is_ahead) {
   const std::optional<StepResult> result = co_await folder_.fold_slice(wall, deadline);
   if (begins_flush) schedule_.note_first_step(folder_.job().began_at());
   if (is_ahead && result && result != StepResult::applied) co_return Next::back_off;
+  if (result == StepResult::blocked) co_return co_await after_blocked_step();
+  if (result) reporter_.unblock();
   if (result == StepResult::needs_flush) schedule_.request();
   if (result == StepResult::bad) co_return after_bad_step();
   // A step that has not moved the position was a timer.
@@ -363,12 +399,29 @@ asio::awaitable<PartitionTask::Next> PartitionTask::fold_slice(bool is_ahead) {
   co_return Next::go_on;
 }
 
-// What came before it is committed first, and then the step is tried once more.
-PartitionTask::Next PartitionTask::after_bad_step() {
-  if (input_.position() != schedule_.last().position || steps_.has_work()) {
-    schedule_.request();
-    return Next::go_on;
+// What came before a step that has failed is committed first, and then it is tried once more.
+bool PartitionTask::commits_earlier_steps() {
+  if (input_.position() == schedule_.last().position && !steps_.has_work()) return false;
+  schedule_.request();
+  return true;
+}
+
+asio::awaitable<PartitionTask::Next> PartitionTask::after_blocked_step() {
+  if (commits_earlier_steps()) {
+    reporter_.unblock();
+    co_return Next::go_on;
   }
+  reporter_.block(steps_.problem());
+  if (input_.has_records()) input_.pause();
+  if (clock_.now() >= lag_checked_at_ + paused_lag_interval) {
+    lag_checked_at_ = clock_.now();
+    co_await input_.refresh_high_watermark();
+  }
+  co_return Next::back_off;
+}
+
+PartitionTask::Next PartitionTask::after_bad_step() {
+  if (commits_earlier_steps()) return Next::go_on;
   if (options_.on_bad_record != BadRecordPolicy::pause)
     return after(Error{ErrorKind::refused, to_string(steps_.problem())}, steps_.problem());
   activity_ = Activity::paused;
@@ -426,6 +479,7 @@ PartitionTask::Next PartitionTask::after(const Error& error, const ProcessorEven
 }
 
 void PartitionTask::fail(Error error, ProcessorEvent cause) {
+  if (is_abandoned_) return;
   if (cause.action == EventAction::reported) cause = {cause.cause, error.text, EventAction::failed};
   cause.partition = options_.owner.input.partition;
   stop_cause_ = std::move(cause);

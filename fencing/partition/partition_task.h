@@ -21,6 +21,9 @@ using StoreFactory = std::function<std::unique_ptr<StateStore>(const PartitionOw
 // The cluster client and the counters must outlive the task.
 class PartitionTask {
  public:
+  // How long a task that was told to stop may wait for the brokers.
+  static constexpr Duration stop_grace = std::chrono::seconds(5);
+
   // `make_store` is called for each takeover. `live` is the metadata that the stores commit with.
   // `kept` is the state() of an earlier task of this partition, or nullptr.
   PartitionTask(const asio::any_io_executor& executor, std::shared_ptr<TaskServices> services,
@@ -32,7 +35,12 @@ class PartitionTask {
   client::Task<void> run();
   // Ends run(), with a last flush unless the partition `is_lost` to another owner already.
   void stop(bool is_lost);
-  asio::awaitable<void> wait_until_stopped() { return ended_.wait(); }
+  // After stop(). Waits for the end of run(), or abandons the task after stop_grace, which counts
+  // from the end of the application's last call. Either way, the task then neither sends a write
+  // nor calls the application. An abandoned one keeps using its state() until run() returns.
+  asio::awaitable<void> wait_until_stopped();
+  [[nodiscard]] bool is_abandoned() const { return is_abandoned_; }
+  [[nodiscard]] const std::optional<Error>& failure() const { return failure_; }
 
   // With worker threads, these three may be used only after run().
   [[nodiscard]] const StateTable& table() const { return state_->table; }
@@ -52,6 +60,7 @@ class PartitionTask {
   using Next = NextAction;
   enum class Activity { recovering, folding, paused };
 
+  void abandon();
   asio::awaitable<bool> await_admission();
   asio::awaitable<bool> has_snapshot_partition();
   asio::awaitable<bool> take_over();
@@ -64,7 +73,9 @@ class PartitionTask {
   Next after_fetch_error(protocol::ErrorCode code);
   asio::awaitable<void> fold_ahead();
   asio::awaitable<Next> fold_slice(bool is_ahead);
+  bool commits_earlier_steps();
   Next after_bad_step();
+  asio::awaitable<Next> after_blocked_step();
   asio::awaitable<Next> stay_paused();
   asio::awaitable<Next> handle_missing_records(std::optional<client::Truncation> truncation);
   asio::awaitable<bool> is_still_owner();
@@ -105,7 +116,11 @@ class PartitionTask {
   std::optional<client::Backoff> backoff_;  // while takeovers or steps keep failing
   Instant topics_checked_at_{};
   Instant folding_since_{};  // the last Fetch response or flush
+  Instant lag_checked_at_{};
+  Instant stopped_at_{};
+  bool is_counted_ = false;  // in counters.partitions
   bool is_lost_ = false;
+  bool is_abandoned_ = false;
   std::optional<Error> failure_;  // permanent
   ProcessorEvent stop_cause_;
 };

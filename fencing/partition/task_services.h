@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <set>
 
 #include "client/consumer/fetcher.h"
 #include "fencing/health/partition_reporter.h"
@@ -61,7 +62,8 @@ struct TaskServices : ReportServices {
   ProcessorCounters& counters;
   std::shared_ptr<Workers> workers;
   MemoryBudget memory;
-  Instant had_memory_at{};  // when it was last seen not to be short
+  Instant had_memory_at{};           // when it was last seen not to be short
+  std::set<std::int32_t> abandoned;  // partitions whose abandoned task has not ended yet
   std::function<bool()> is_confirmed = [] { return true; };  // as a member, by the coordinator
   // Whether a TxnOffsetCommit may still arrive whose generation the coordinator accepts.
   std::function<bool(const TopicPartition&)> may_lose_offset = [](const auto&) { return false; };

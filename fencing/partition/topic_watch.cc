@@ -175,7 +175,7 @@ client::Task<void> TopicWatch::check_count(const Uuid& input_id, PartitionCounts
                     verdict->reason +
                         "; nothing is folded until that is known. If the input has as many "
                         "partitions as before, you can run once with the policy "
-                        "on_added_partitions set to warn instead"};
+                        "on_added_partitions set to warn instead (on.added.partitions=warn)"};
   if (count_check_ == CountCheck::unknown) {
     log_(LogLevel::warning, verdict->reason + "; going on, because on_added_partitions is warn");
     count_check_ = CountCheck::assumed;

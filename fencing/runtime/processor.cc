@@ -118,6 +118,7 @@ class Processor::Runtime {
                                              : resolve_settings(options_, fold_);
     if (!settings) return settings.error();
     settings->processor.board = board_;
+    options_.dead_letters = settings->processor.task.dead_letters;
     board_->watch_growth([this] {
       if (const std::optional<std::string> text = memory_.check(read_memory_use()))
         options_.log(LogLevel::warning,

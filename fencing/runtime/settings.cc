@@ -4,6 +4,7 @@
 #include <iostream>
 
 #include "client/settings/readers.h"
+#include "fencing/runtime/policy_settings.h"
 #include "fencing/steps/step_context.h"
 #include "protocol/base/terminal_text.h"
 #include "protocol/base/text.h"
@@ -15,14 +16,6 @@ namespace {
 Result<void> check_and_load(const ProcessorOptions& options, client::Settings& given) {
   if (options.input.empty() || options.snapshots.empty())
     return invalid_argument("a Processor needs an input topic and a snapshot topic");
-  if (options.dead_letters.empty() == (options.on_bad_record == BadRecordPolicy::dead_letter))
-    return invalid_argument(
-        "set a dead-letter topic and the policy dead_letter together, or neither");
-  if (options.dead_letters == options.input || options.dead_letters == options.snapshots)
-    return invalid_argument("the dead-letter topic cannot be the input or the snapshot topic");
-  if (!options.dead_letters.empty() && !is_writable_topic(options.dead_letters))
-    return invalid_argument("dead letters cannot go to a topic named '" +
-                            escape_controls(options.dead_letters) + "'");
   if (options.recovery_timeout && *options.recovery_timeout <= Duration())
     return invalid_argument("the recovery timeout must be longer than 0 s");
   return given.load(options.settings_file, options.settings, client::ClientRole::processor);
@@ -73,8 +66,7 @@ void read_step_settings(const ProcessorOptions& options, client::SettingReader& 
     reader.reject(
         "partitioner",
         "murmur2_random for a Processor (set a record's partition to place it otherwise)");
-  task.on_bad_record = options.on_bad_record;
-  task.dead_letters = options.dead_letters;
+  read_policies(options, reader, task);
   task.event_time = options.event_time;
   if (options.log) task.log = options.log;
   task.owner.input.topic = options.input;
@@ -129,7 +121,6 @@ Result<ProcessorSettings> resolve(const ProcessorOptions& options, PartitionTask
   // read_producer() has declined a smaller one.
   if (producer.buffered_bytes_max >= producer.pipeline.batch_bytes_max)
     task.uncommitted_bytes_max = producer.buffered_bytes_max;
-  owner.safety = options.safety;
   const client::OffsetReset reset = read_offset_reset(reader);
   if (reset == client::OffsetReset::none) reader.reject("auto.offset.reset", "earliest or latest");
   owner.starts_at_end = reset == client::OffsetReset::latest;

@@ -25,15 +25,18 @@ void log_to_standard_error(LogLevel level, const std::string& line);
 Result<ProcessorSettings> resolve_settings(const ProcessorOptions& options, Fold fold);
 Result<ProcessorSettings> resolve_settings(const ProcessorOptions& options, ContextFold fold,
                                            TimerCallback on_timer);
-// Fills in only what decides the result of a step: the topics, the time and the policy for bad
-// records. It needs no broker and no group. Errors: as above.
+// Fills in only what decides the result of a step: the topics, the time and the policies.
+// It needs no broker and no group. Errors: as above.
 Result<void> resolve_steps(const ProcessorOptions& options, PartitionTaskOptions& task);
 
-// Appends the settings that choose a rebalance protocol: "eager", "cooperative" or "consumer".
+// Appends the settings that choose a rebalance protocol: "handover", "eager", "cooperative" or
+// "consumer".
 inline void add_protocol_settings(std::string_view protocol, std::vector<std::string>& settings) {
   settings.emplace_back("group.protocol=") += protocol == "consumer" ? "consumer" : "classic";
-  settings.emplace_back("partition.assignment.strategy=") +=
-      protocol == "cooperative" ? "cooperative-sticky" : "";
+  settings.emplace_back("partition.assignment.strategy=") += protocol == "cooperative"
+                                                                 ? "cooperative-sticky"
+                                                             : protocol == "eager" ? "range"
+                                                                                   : "";
 }
 
 }  // namespace fencepost::fencing

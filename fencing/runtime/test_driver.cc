@@ -91,6 +91,7 @@ struct TestDriver::Partition {
                        std::to_string(steps.next_timer_ms()) +
                        "; a timer that sets itself again may be catching up with a wrong "
                        "timestamp. If the time is right, advance to it in smaller steps"};
+    if (result == StepResult::blocked) return Error{ErrorKind::stalled, to_string(steps.problem())};
     if (result) return Error{ErrorKind::refused, to_string(steps.problem())};
     return {};
   }

@@ -59,7 +59,7 @@ std::int64_t StepRunner::time_of(const protocol::Record& record) {
     record_time_.time_ms =
         options_.event_time(shown_record(record, options_.owner.input.partition));
   } catch (...) {
-    record_time_.failure = current_exception_text();
+    record_time_.failure = std::current_exception();
   }
   return record_time_.time_ms;
 }
@@ -87,9 +87,9 @@ StepResult StepRunner::run(const StepCall& step, const Call& call) {
       throw std::logic_error("it set a timer and returned no state to store it with");
   } catch (...) {
     context.drop_output();
-    return handle_bad(step,
-                      step.record != nullptr ? EventCause::fold_failed : EventCause::timer_failed,
-                      current_exception_text());
+    return handle_thrown(
+        step, step.record != nullptr ? EventCause::fold_failed : EventCause::timer_failed,
+        std::current_exception());
   }
   return apply(step, std::move(state), context);
 }
@@ -213,8 +213,9 @@ StepResult StepRunner::call_fold(const protocol::Record& record,
                                  : options_.fold(step.slot.state, input);
   };
   const StepResult result =
-      record_time_.failure ? handle_bad(step, EventCause::event_time_failed, *record_time_.failure)
-                           : run(step, call);
+      record_time_.failure
+          ? handle_thrown(step, EventCause::event_time_failed, record_time_.failure)
+          : run(step, call);
   record_time_.offset = -1;
   if (result != StepResult::applied) return result;
   if (options_.time.is_event_time || options_.on_timer) time_.after_record(time_ms);
@@ -255,6 +256,19 @@ void StepRunner::count(const StepCall& step, std::size_t snapshot_bytes, bool is
   if (++pending_.steps > 1) return;
   pending_.first = step.id();
   pending_.first_snapshot_bytes = snapshot_bytes;
+}
+
+StepResult StepRunner::handle_thrown(const StepCall& step, EventCause cause,
+                                     const std::exception_ptr& thrown) {
+  try {
+    std::rethrow_exception(thrown);
+  } catch (const RetryLater& passing) {
+    problem_ = event_of(cause, {step.slot.key, step.record, step.slot.timer_ms, passing.what()});
+    problem_.action = EventAction::blocked;
+    return StepResult::blocked;
+  } catch (...) {
+    return handle_bad(step, cause, current_exception_text());
+  }
 }
 
 StepResult StepRunner::handle_bad(const StepCall& step, EventCause cause,

@@ -3,6 +3,7 @@
 // is no I/O here, so the Processor and the TestDriver both run this class.
 #pragma once
 
+#include <exception>
 #include <functional>
 #include <optional>
 #include <string>
@@ -18,6 +19,7 @@ enum class StepResult {
   applied,      // or skipped by the policy
   needs_flush,  // not applied: flush, and then repeat it
   bad,          // not applied: the partition stops or pauses; see problem()
+  blocked,      // not applied: repeat it later; see problem()
 };
 
 // Why a topic has refused a flush.
@@ -82,7 +84,7 @@ class StepRunner {
   void note_downstream_wait(std::int64_t time_ms) { downstream_awaits_ms_ = time_ms; }
   // The earliest upstream time that has an effect here or in the next stages; 0: any.
   [[nodiscard]] std::int64_t awaited_ms() const;
-  // Names the step that was bad, and the reason.
+  // Names the step that was bad or blocked, and the reason.
   [[nodiscard]] const ProcessorEvent& problem() const { return problem_; }
 
   // The steps since the last seal or rollback.
@@ -164,7 +166,7 @@ class StepRunner {
   struct RecordTime {
     std::int64_t offset = -1;
     std::int64_t time_ms = protocol::no_timestamp;
-    std::optional<std::string> failure = std::nullopt;
+    std::exception_ptr failure = nullptr;
   };
 
   template <class Call>
@@ -181,6 +183,8 @@ class StepRunner {
   [[nodiscard]] std::size_t memory_bytes() const;
   void note_memory() { memory_.hold(sealed_.memory_bytes + memory_bytes()); }
   StepResult apply(const StepCall& step, NewState state, const StepContext& context);
+  StepResult handle_thrown(const StepCall& step, EventCause cause,
+                           const std::exception_ptr& thrown);
   StepResult handle_bad(const StepCall& step, EventCause cause, const std::string& reason);
   void add_dead_letter(const StepCall& step, const BadStep& bad, DeadLetterForm form);
   void count(const StepCall& step, std::size_t snapshot_bytes, bool is_bad);

@@ -35,9 +35,12 @@ fencing_test = executable('fencing_test', files(
   'count_rule_test.cc',
   'processor_count_test.cc',
   'memory_watch_test.cc',
+  'processor_availability_test.cc',
+  'processor_retry_test.cc',
 ), objects: optimized_objects, override_options: unoptimised, link_with: [test_main, client_world, owner_world],
   dependencies: [fencing_example, process, simulated_cluster, catch2])
-test('fencing', fencing_test, args: '~[simulation]', timeout: 120, suite: 'quick')
+test('fencing', fencing_test, args: '~[simulation]~[availability]', timeout: 120, suite: 'quick')
+test('fencing availability', fencing_test, args: '[availability]', timeout: 120)
 # Under the sanitizers, all of them take ten minutes.
 test('fencing sample', fencing_test, timeout: 120, suite: 'libraries',
   args: '[fencing]~[simulation],[races]~[simulation],[overlap]~[simulation],[threads]~[simulation]')

@@ -187,6 +187,7 @@ TEST_CASE("An eager rebalance reread the state of partitions that stayed",
           "[processor][checksum]") {
   ProcessorWorld world(ProcessorWorld::settings("compact", 2));
   world.options.flush.keys_max = 1;
+  add_protocol_settings("eager", world.options.settings);
   for (const int index : {0, 1}) world.produce({"a=1", "b=1", "c=1", "d=1", "e=1"}, "in", index);
   REQUIRE(world.process().empty());
   world.start();

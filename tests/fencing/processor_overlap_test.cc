@@ -50,8 +50,11 @@ TEST_CASE("What is folded during a flush that is fenced takes effect once",
 
 TEST_CASE("A stop during a flush also commits what was folded meanwhile", "[processor][overlap]") {
   BacklogWorld world;
-  world.fault(minibroker::sim::FaultAction::drop, protocol::ApiKey::txn_offset_commit);
+  world.brokers().faults().add({.action = minibroker::sim::FaultAction::delay,
+                                .api_key = protocol::ApiKey::txn_offset_commit,
+                                .delay = std::chrono::seconds(4)});
   world.start();
+  REQUIRE(world.offset() == -1);
   world.host->stop();
   world.wait(60);
   CHECK(world.offset() == 4);

@@ -39,7 +39,8 @@ class Group:
 
     def start(self, fencepost):
         names = ["--group", self.name, "--input", self.name, "--snapshots", self.name + "-state"]
-        flags = ["--bootstrap", self.bootstrap, "--protocol", self.protocol, *names, *STRICT]
+        protocol = [] if self.protocol == "default" else ["--protocol", self.protocol]
+        flags = ["--bootstrap", self.bootstrap, *protocol, *names, *STRICT]
         worker = subprocess.Popen([fencepost, "worker", *flags], stdout=self.log, stderr=self.log)
         atexit.register(worker.kill)
         return worker
@@ -100,5 +101,5 @@ def upgrade_with(protocol):
 
 
 if __name__ == "__main__":
-    protocols = ("eager", "cooperative", "consumer")
+    protocols = ("default", "eager", "cooperative", "consumer")
     cases.run([(it, upgrade_with(it)) for it in protocols], *sys.argv[1:])

@@ -28,22 +28,6 @@ const std::map<std::string, Fence> fence_names = {
     {"generation", Fence::generation},
     {"none", Fence::none},
 };
-const std::map<std::string, fencing::OffsetReset> reset_names = {
-    {"refuse", fencing::OffsetReset::refuse},
-    {"earliest", fencing::OffsetReset::earliest},
-    {"latest", fencing::OffsetReset::latest},
-};
-
-const std::map<std::string, fencing::BadRecordPolicy> bad_record_names = {
-    {"stop", fencing::BadRecordPolicy::stop},
-    {"pause", fencing::BadRecordPolicy::pause},
-    {"skip", fencing::BadRecordPolicy::skip},
-    {"dead-letter", fencing::BadRecordPolicy::dead_letter},
-};
-const std::map<std::string, fencing::AddedPartitions> added_partitions_names = {
-    {"warn", fencing::AddedPartitions::warn},
-    {"refuse", fencing::AddedPartitions::refuse},
-};
 
 struct WorkerCommandOptions {
   ClusterOptions cluster;
@@ -58,7 +42,7 @@ struct WorkerCommandOptions {
   std::size_t cap = 256;
   std::string protocol;
   std::string fence = "generation";
-  fencing::SafetyPolicy safety;
+  std::vector<std::string> policies;  // as settings
   std::string adoption;
   std::string on_bad_record;
   std::string dead_letters;
@@ -107,7 +91,8 @@ Result<std::vector<std::string>> worker_settings(const WorkerCommandOptions& opt
         std::pair("socks5.proxy=", options.cluster.proxy), std::pair("group.id=", options.group),
         std::pair("group.instance.id=", options.instance_id),
         std::pair("transactional.id.prefix=", options.prefix),
-        std::pair("state.adopt=", options.adoption)})
+        std::pair("state.adopt=", options.adoption),
+        std::pair("dead.letters=", options.dead_letters)})
     if (!value.empty()) settings.push_back(key + value);
   for (const auto& [key, flag, text] :
        {std::tuple("request.timeout.ms=", "--timeout", options.cluster.timeout),
@@ -121,6 +106,14 @@ Result<std::vector<std::string>> worker_settings(const WorkerCommandOptions& opt
       return invalid_argument(flag + std::string(" must be longer than 0s"));
     settings.push_back(key + std::to_string(to_milliseconds(*duration)));
   }
+  const bool has_dead_letters = options.on_bad_record == "dead-letter" ||
+                                (options.on_bad_record.empty() && !options.dead_letters.empty());
+  if (!has_dead_letters && !options.dead_letters.empty())
+    return invalid_argument("--dead-letters needs --on-bad-record dead-letter");
+  if (has_dead_letters || !options.on_bad_record.empty())
+    settings.push_back("on.bad.record=" +
+                       (has_dead_letters ? "dead_letter" : options.on_bad_record));
+  std::ranges::copy(options.policies, std::back_inserter(settings));
   if (!options.protocol.empty()) fencing::add_protocol_settings(options.protocol, settings);
   return settings;
 }
@@ -138,20 +131,15 @@ Result<fencing::ProcessorOptions> worker_options(const WorkerCommandOptions& opt
   }
   if (options.output == options.input || options.output == options.snapshots)
     return invalid_argument("--output must differ from --input and --snapshots");
-  std::string on_bad_record = options.on_bad_record;
-  if (on_bad_record.empty()) on_bad_record = options.dead_letters.empty() ? "stop" : "dead-letter";
   return fencing::ProcessorOptions{
       .input = options.input,
       .snapshots = options.snapshots,
       .settings = *settings,
       .settings_file = options.cluster.property_file,
       .flush = {.interval = Duration(), .keys_max = options.cap, .offset_interval = *commit},
-      .safety = options.safety,
       .log = [](fencing::LogLevel, const std::string& line) { say(line); },
       .source_in_value = fencing::example::source_in_tally,
       .fence = fence_names.at(options.fence),
-      .on_bad_record = bad_record_names.at(on_bad_record),
-      .dead_letters = options.dead_letters,
       .recovery_timeout = recovery_timeout,
   };
 }
@@ -193,37 +181,50 @@ int run(const WorkerCommandOptions& options) {
   return report_error("worker", ended.error());
 }
 
-// The default is the value that `policy` has now.
-template <class Policy>
-void add_policy_option(CLI::App* worker, const std::string& flag, Policy& policy,
-                       const std::map<std::string, Policy>& names, const std::string& help) {
-  const auto is_default = [&policy](const auto& it) { return it.second == policy; };
+// The first name is the default.
+void add_policy_option(CLI::App* worker, WorkerCommandOptions* options, const std::string& flag,
+                       const std::vector<std::string>& names, const std::string& help) {
+  std::string key = flag.substr(2);
+  std::ranges::replace(key, '-', '.');
   worker
       ->add_option_function<std::string>(
-          flag, [&policy, &names](const std::string& name) { policy = names.at(name); }, help)
+          flag,
+          [options, key](const std::string& name) {
+            options->policies.push_back(key + "=" + name);
+          },
+          help)
       ->check(CLI::IsMember(names))
-      ->default_str(std::ranges::find_if(names, is_default)->first);
+      ->default_str(names.front());
 }
 
 void add_policy_options(CLI::App* worker, WorkerCommandOptions* options) {
-  fencing::SafetyPolicy& safety = options->safety;
-  add_policy_option(worker, "--on-missing-offset", safety.on_missing_offset, reset_names,
+  const std::vector<std::string> resets{"refuse", "earliest", "latest"};
+  add_policy_option(worker, options, "--on-missing-offset", resets,
                     "What to do when there are snapshots but the group has no offset");
-  add_policy_option(worker, "--on-data-loss", safety.on_data_loss, reset_names,
+  add_policy_option(worker, options, "--on-data-loss", resets,
                     "What to do after lost snapshots, a truncation, an offset out of range or a "
                     "recreated topic");
   worker->add_option(
       "--adopt-state", options->adoption,
       "Any new label: trust moved or corrected snapshots and the group's offset once");
-  worker->add_flag("--require-compaction,!--allow-uncompacted", safety.requires_compaction,
-                   "Refuse a snapshot topic that is not compacted (default), or only warn");
-  add_policy_option(worker, "--on-added-partitions", safety.on_added_partitions,
-                    added_partitions_names,
+  worker
+      ->add_flag_callback(
+          "--require-compaction",
+          [options] { options->policies.emplace_back("requires.compaction=true"); },
+          "Refuse a snapshot topic that is not compacted (default)")
+      ->trigger_on_parse();
+  worker
+      ->add_flag_callback(
+          "--allow-uncompacted",
+          [options] { options->policies.emplace_back("requires.compaction=false"); },
+          "Only warn of such a topic")
+      ->trigger_on_parse();
+  add_policy_option(worker, options, "--on-added-partitions", {"refuse", "warn"},
                     "What to do when partitions are added to the input, which moves keys");
   worker
       ->add_option("--on-bad-record", options->on_bad_record,
                    "What to do with an event that cannot be folded or written (default: stop)")
-      ->check(CLI::IsMember(bad_record_names));
+      ->check(CLI::IsMember({"stop", "pause", "skip", "dead-letter"}));
   worker->add_option("--dead-letters", options->dead_letters,
                      "Topic for such events; implies --on-bad-record dead-letter");
   worker->add_option("--recovery-timeout", options->recovery_timeout,
@@ -243,8 +244,8 @@ void add_worker(CLI::App& app, int& exit_code) {
       ->add_option("--snapshots", options->snapshots,
                    "Topic for the snapshots, with as many partitions and cleanup.policy=compact")
       ->required();
-  worker->add_option("--protocol", options->protocol, "Rebalance protocol (default: eager)")
-      ->check(CLI::IsMember({"eager", "cooperative", "consumer"}));
+  worker->add_option("--protocol", options->protocol, "Rebalance protocol (default: handover)")
+      ->check(CLI::IsMember({"handover", "eager", "cooperative", "consumer"}));
   worker->add_option("--instance-id", options->instance_id, "group.instance.id of a static member");
   worker->add_option(
       "--transactional-id-prefix", options->prefix,

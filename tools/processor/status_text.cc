@@ -34,7 +34,7 @@ std::string partition_metrics(const std::string& input, const fencing::Processor
   for (const PartitionStatus& it : status.partitions)
     for (const PartitionPhase phase :
          {PartitionPhase::recovering, PartitionPhase::running, PartitionPhase::stalled,
-          PartitionPhase::paused, PartitionPhase::failed}) {
+          PartitionPhase::paused, PartitionPhase::failed, PartitionPhase::blocked}) {
       const std::string label = ",phase=\"" + std::string(to_string(phase)) + "\"";
       phases[prometheus::partition_labels({input, it.partition}, label)] =
           it.phase == phase ? 1 : 0;

@@ -34,6 +34,7 @@ simulation_sources = record_generator_source + files(
   'workloads/processor/application.cc',
   'workloads/processor/checkers/event_order.cc',
   'workloads/processor/checkers/fence_checker.cc',
+  'workloads/processor/checkers/revocation_checker.cc',
   'workloads/processor/checkers/health_checker.cc',
   'workloads/processor/checkers/operator.cc',
   'workloads/processor/checkers/output_checker.cc',

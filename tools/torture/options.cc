@@ -38,7 +38,7 @@ void TortureOptions::add_to(CLI::App& torture) {
   torture
       .add_option("--protocol", protocol,
                   "Rebalance protocol; with consumer, the brokers set the session timeout (45 s)")
-      ->check(CLI::IsMember({"eager", "cooperative", "consumer"}))
+      ->check(CLI::IsMember({"handover", "eager", "cooperative", "consumer"}))
       ->capture_default_str();
   torture.add_option("--fence", fence, "Use none to turn fencing off and see the corruption")
       ->check(CLI::IsMember({"generation", "none"}))

@@ -17,7 +17,7 @@ namespace fencepost::tools {
 struct TortureOptions {
   ClusterOptions cluster;
   std::string duration = "60s";
-  std::string protocol = "eager";
+  std::string protocol = "handover";
   std::string fence = "generation";
   std::string log_folder;
   std::uint64_t seed = 1;

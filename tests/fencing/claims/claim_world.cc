@@ -27,6 +27,8 @@ std::string name_of(GroupProtocol protocol) {
       return "eager";
     case GroupProtocol::cooperative:
       return "cooperative";
+    case GroupProtocol::handover:
+      return "handover";
     case GroupProtocol::consumer:
       return "consumer";
   }

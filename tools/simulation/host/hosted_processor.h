@@ -26,6 +26,7 @@ class HostedProcessor final : public Host {
   void stall_until(Instant end) override { stalled_until_ = std::max(stalled_until_, end); }
 
   [[nodiscard]] bool is_paused() const { return !state_->running.is_set(); }
+  [[nodiscard]] bool is_stalled() const { return gate_.now() < stalled_until_; }
   [[nodiscard]] bool has_ended() const override { return result_ || is_killed(); }
   // What run() returned; nothing while it runs.
   [[nodiscard]] const std::optional<Result<void>>& result() const { return result_; }

@@ -66,6 +66,7 @@ void Driver::tick() {
   outputs_.update();
   check_offsets();
   operator_.supervise();
+  fleet_.check_revocations();
   fleet_.health().begin_tick();
   for (const std::string& it : context_.script.processes) fleet_.health().observe(it, input_topic);
   lagging_ = operator_.open_incident();

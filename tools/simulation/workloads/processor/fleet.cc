@@ -69,6 +69,8 @@ WireTap Fleet::tap(int worker) {
   WireTap tap;
   tap.on_request = [this, worker, checker](const SharedBytes& request) {
     checker->on_request(request);
+    if (const HostedProcessor* sender = process(worker))
+      RevocationChecker::check_request(*sender, request, context_.findings);
     if (context_.plan.has_small_fetches && api_key_in(request) == protocol::ApiKey::fetch &&
         is_large_fetch(request_in<protocol::FetchRequest>(request)))
       context_.findings.violate(worker_name(worker) + " asks for more than fetch.max.bytes");
@@ -84,9 +86,11 @@ WireTap Fleet::tap(int worker) {
   return tap;
 }
 
-fencing::ProcessorSettings Fleet::settings_of(int worker) {
+fencing::ProcessorSettings Fleet::settings_of(int worker, std::uint64_t seed) {
   const Plan& plan = context_.plan;
   fencing::ProcessorOptions options = processor_options(plan, context_.around, worker_name(worker));
+  if (plan.has_eager_members && seed % 2 == 0)
+    fencing::add_protocol_settings("eager", options.settings);
   options.safety = context_.policies.safety;
   options.on_bad_record = context_.policies.on_bad_record;
   options.recovery_timeout = context_.policies.recovery_timeout;
@@ -107,6 +111,30 @@ fencing::ProcessorSettings Fleet::settings_of(int worker) {
       .value();
 }
 
+// In the first half minute, each partition's dependency is down for two seconds of every seven. A
+// call fails after it has used its context, and none of that may take effect.
+void Fleet::add_outages(fencing::PartitionTaskOptions& task) const {
+  const auto make_flaky = [this](auto& function) {
+    if (!function) return;
+    function = [this, function](fencing::KeyState state, const auto& subject, auto&... context) {
+      fencing::NewState next = function(state, subject, context...);
+      const std::int64_t second = (context_.now() - began_at_) / std::chrono::seconds(1);
+      if (second < 30 && (second + subject.partition) % 7 < 2)
+        throw fencing::RetryLater("the dependency is down");
+      return next;
+    };
+  };
+  make_flaky(task.fold);
+  make_flaky(task.context_fold);
+  make_flaky(task.on_timer);
+}
+
+void Fleet::check_revocations() {
+  for (int worker = 0; worker < context_.plan.workers; ++worker)
+    if (const HostedProcessor* host = process(worker))
+      slot(worker).revocations.observe(*host, context_.now(), context_.findings);
+}
+
 void Fleet::on_log(int worker, fencing::LogLevel level, const std::string& line) {
   Slot& it = slot(worker);
   context_.trace(worker_name(worker) + "  " + line);
@@ -124,7 +152,8 @@ void Fleet::on_event(int worker, const fencing::ProcessorEvent& event) {
 
 std::unique_ptr<Host> Fleet::start(int worker, std::uint64_t seed) {
   slot(worker) = {context_.policies, context_.now()};
-  fencing::ProcessorSettings settings = settings_of(worker);
+  fencing::ProcessorSettings settings = settings_of(worker, seed);
+  if (context_.plan.has_outages) add_outages(settings.processor.task);
   settings.processor.task.on_event = std::bind_front(&Fleet::on_event, this, worker);
   settings.processor.task.owner.on_late_offsets = [this](std::int32_t) {
     context_.has_late_offsets = true;
@@ -144,6 +173,7 @@ void Fleet::retire(int worker, const HostedProcessor& ended) {
   findings.reach("flush: outcome unknown", counters.unknown_outcomes > 0);
   findings.reach("group: partition lost", counters.lost_partitions > 0);
   findings.reach("reader: truncation detected", counters.truncations > 0);
+  findings.reach("group: partition abandoned after its grace", counters.abandoned_partitions > 0);
   findings.reach("takeover: failed", counters.failed_takeovers > 0);
   findings.reach("takeover: verified by the checksum", counters.verified_takeovers > 0);
   findings.reach("flush: shrunk after a slow one", counters.shrunk_flushes > 0);

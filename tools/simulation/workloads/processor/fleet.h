@@ -8,6 +8,7 @@
 #include "tools/simulation/host/hosted_processor.h"
 #include "tools/simulation/workloads/processor/checkers/health_checker.h"
 #include "tools/simulation/workloads/processor/checkers/operator.h"
+#include "tools/simulation/workloads/processor/checkers/revocation_checker.h"
 #include "tools/simulation/workloads/processor/context.h"
 #include "tools/simulation/workloads/processor/sink.h"
 
@@ -25,6 +26,7 @@ class Fleet {
   void stop(int worker, Duration downtime) { program(worker).stop(context_.now() + downtime); }
   // Asks every worker to stop until it is revived. Returns whether all have.
   bool shut_down();
+  void check_revocations();
   void revive(int worker) { program(worker).down_until = context_.now(); }
 
   // What each worker that holds this partition says about it.
@@ -41,6 +43,7 @@ class Fleet {
     int warnings = 0;
     bool has_warned_of_slow_flush = false;
     bool is_instance_fenced = false;
+    RevocationChecker revocations = {};
   };
 
   Slot& slot(int worker) { return slots_.at(static_cast<std::size_t>(worker)); }
@@ -49,13 +52,15 @@ class Fleet {
   }
   std::unique_ptr<Host> start(int worker, std::uint64_t seed);
   WireTap tap(int worker);
-  fencing::ProcessorSettings settings_of(int worker);
+  fencing::ProcessorSettings settings_of(int worker, std::uint64_t seed);
+  void add_outages(fencing::PartitionTaskOptions& task) const;
   void on_log(int worker, fencing::LogLevel level, const std::string& line);
   void on_event(int worker, const fencing::ProcessorEvent& event);
   void retire(int worker, const HostedProcessor& ended);
 
   Context& context_;
   Operator& operator_;
+  Instant began_at_ = context_.now();
   Sink sink_;
   HealthChecker health_{context_};
   std::vector<Slot> slots_;

@@ -217,6 +217,11 @@ Plan draw_plan(std::uint64_t seed) {
   plan.partitions = dice.between(1, 3);
   plan.has_static_members = dice.one_in(5);
   plan.has_hasty_leader = plan.protocol == "cooperative" && dice.one_in(2);
+  Dice availability(seed, "availability");
+  if (plan.protocol != "consumer" && !plan.has_hasty_leader && availability.one_in(2))
+    plan.protocol = "handover";
+  plan.has_eager_members = plan.protocol == "handover" && availability.one_in(3);
+  plan.has_outages = availability.one_in(4);
   plan.has_transactional_input = dice.one_in(5);
   plan.has_small_fetches = dice.one_in(4);
   plan.compacts = dice.one_in(2);
@@ -356,6 +361,8 @@ std::string describe_world(const Plan& plan) {
     text += fmt::format(", threads={}, folds of up to {}", plan.threads,
                         in_seconds(plan.step_cost_max));
   if (plan.has_small_budget) text += ", a small buffer.memory";
+  if (plan.has_eager_members) text += ", some eager members";
+  if (plan.has_outages) text += ", a dependency with outages";
   if (plan.has_static_members) text += ", static members";
   if (plan.has_hasty_leader) text += ", a leader that reassigns without waiting";
   if (plan.has_transactional_input) text += ", transactional input";

@@ -49,7 +49,9 @@ enum class Epilogue {
 struct Plan {
   std::uint64_t seed = 0;
   minibroker::Era era;
-  std::string protocol;  // eager, cooperative or consumer
+  std::string protocol;            // handover, eager, cooperative or consumer
+  bool has_eager_members = false;  // beside those with handover, as during an upgrade
+  bool has_outages = false;        // in which the application throws RetryLater
   int workers = 2;
   int partitions = 1;
   int replicas = 1;

@@ -66,7 +66,12 @@ void note_paths(Findings& findings, const ProcessorEvent& event) {
                  action == EventAction::refused && cause == EventCause::added_partitions);
   findings.reach("bad record: refused by a topic",
                  cause == EventCause::write_refused && event.offset >= 0);
-  findings.reach("bad record: a timer", cause == EventCause::timer_failed);
+  findings.reach("bad record: a timer",
+                 cause == EventCause::timer_failed && action != EventAction::blocked);
+  findings.reach("fold: a record waits for its dependency",
+                 action == EventAction::blocked && event.offset >= 0);
+  findings.reach("fold: a timer waits for its dependency",
+                 action == EventAction::blocked && event.offset < 0);
   findings.reach("bad record: partition paused", action == EventAction::paused);
   findings.reach("bad record: skipped", action == EventAction::skipped);
   findings.reach("bad record: written as a dead letter", action == EventAction::dead_lettered);
