@@ -53,7 +53,8 @@ class ExactlyOnceSession {
   enum class Signals { stop, ignore };
 
   // Reads these topics as a member of group.id. With Signals::stop, SIGINT and SIGTERM call stop()
-  // during run(), and another signal a second later has its default effect.
+  // during run(). A second after the first signal, or when run() returns, the program's own
+  // handlers apply again. Without any, another signal ends the process.
   ExactlyOnceSession(std::vector<std::string> topics, const ClientOptions& options,
                      Signals signals = Signals::stop);
   ~ExactlyOnceSession();

@@ -63,6 +63,7 @@ client_sources += files(
   'settings/sasl_settings.cc',
   'settings/settings.cc',
   'system/process_limits.cc',
+  'system/stop_signals.cc',
   'text/text_file.cc',
   'settings/tls_settings.cc',
 )

@@ -66,6 +66,9 @@ enum class EventCause {
   adopted_state,
   // A takeover follows the group past records that the snapshots lack, up to `offset`.
   offset_ahead,
+  // Results that would be wrong or lost, and are not committed.
+  misplaced_key,
+  expired_output,
 };
 
 // What was done about the cause.

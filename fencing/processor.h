@@ -81,8 +81,10 @@ struct ProcessorOptions {
   std::string settings_file = {};  // a client property file; `settings` override it
   FlushPolicy flush = {};
   SafetyPolicy safety = {};
-  LogCallback log = {};          // default: standard error
-  bool stops_on_signals = true;  // SIGINT and SIGTERM stop run(); a later signal ends it at once
+  LogCallback log = {};  // default: standard error
+  // SIGINT and SIGTERM stop run(); a later signal ends it at once. The program's own handlers apply
+  // again when the last run() in the process has returned.
+  bool stops_on_signals = true;
   // For snapshots written without the fencepost.input header. If unset, they are refused.
   SourceInValue source_in_value = {};
   Fence fence = Fence::generation;

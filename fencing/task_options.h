@@ -6,6 +6,7 @@
 #include <string>
 
 #include "client/consumer/fetcher.h"
+#include "fencing/input_partitioner.h"
 #include "fencing/partition_owner.h"
 #include "fencing/processor.h"
 #include "fencing/time/partition_time.h"
@@ -41,6 +42,9 @@ struct PartitionTaskOptions {
   std::shared_ptr<Workers> workers = nullptr;  // default: one, on the task's own executor
   std::shared_ptr<const Deployment> deployment = {};
   std::vector<std::string> accepted_changes = {};  // deployment.accept
+  // New keys must fit one of these; empty: they are not checked.
+  std::vector<InputPartitioner> input_partitioners = {default_partitioners.begin(),
+                                                      default_partitioners.end()};
 };
 
 }  // namespace fencepost::fencing

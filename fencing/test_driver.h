@@ -1,6 +1,6 @@
 // Runs a fold and its timers on one partition without a broker, for unit tests. It uses the
 // Processor's own code for the order of the calls, the time and the bad records. It has no topics,
-// so nothing is refused for its size or for a missing topic or partition.
+// so nothing is refused for its size or age, its key's partition, or a missing topic or partition.
 #pragma once
 
 #include <cstdint>

@@ -35,7 +35,8 @@ struct Topology {
   std::string name;
   std::vector<TopologyStage> stages;  // upstream first
   // For all stages, as "key=value". Only first stages get time.grace.ms, time.confirm.records,
-  // time.idle.ms and auto.offset.reset, and only later ones time.order, which defaults to event.
+  // time.idle.ms, auto.offset.reset and input.partitioner, and only later ones time.order, which
+  // defaults to event.
   std::vector<std::string> settings = {};
   std::string settings_file = {};  // its keys reach the same stages
   // The rest applies when a topic is created. More `partitions` also grow the topics of stages that

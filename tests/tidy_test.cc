@@ -111,7 +111,7 @@ const std::map<std::string, std::vector<std::set<std::string>>> floors = {
          {"deployment_log.h", "recover_snapshots.h", "snapshot_writer.h", "takeover_rule.h"},
          {"generation_fence.h", "offset_ledger.h", "stored_positions.h", "topic_check.h"},
          {"context.h", "status.h", "time"},
-         {"counters.h", "events.h", "fold.h", "packed", "safety_policy.h"},
+         {"counters.h", "events.h", "fold.h", "input_partitioner.h", "packed", "safety_policy.h"},
      }},
     {"minibroker",
      {

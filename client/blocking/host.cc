@@ -3,14 +3,13 @@
 #include <asio/executor_work_guard.hpp>
 #include <asio/io_context.hpp>
 #include <asio/post.hpp>
-#include <asio/signal_set.hpp>
 #include <asio/steady_timer.hpp>
 #include <cmath>
-#include <csignal>
 
 #include "client/blocking/codec_threads.h"
 #include "client/network/system_clock.h"
 #include "client/system/process_limits.h"
+#include "client/system/stop_signals.h"
 
 namespace fencepost::client {
 
@@ -79,7 +78,7 @@ class ThreadHost : public Host {
 
   Result<void> on_stop_signal(std::function<void()> handler) override {
     try {
-      signals_.emplace(executor(), SIGINT, SIGTERM);
+      signals_.emplace(executor());
     } catch (const std::system_error& error) {
       return Error{ErrorKind::io, std::string("cannot handle SIGINT and SIGTERM: ") + error.what()};
     }
@@ -106,7 +105,7 @@ class ThreadHost : public Host {
   asio::io_context context_{1};
   std::optional<CodecThreads> workers_;
   std::thread thread_;
-  std::optional<asio::signal_set> signals_;
+  std::optional<StopSignals> signals_;
   std::optional<asio::steady_timer> grace_;
 };
 

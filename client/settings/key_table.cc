@@ -207,8 +207,8 @@ constexpr SettingKey rows[] = {
     {"transactional.id.prefix", text, "fencepost", processor,
      "Ids are `PREFIX-SNAPSHOTS-PARTITION`. All instances need the same prefix", exclusive},
     {"time.mode", choice("wall-clock event"), "wall-clock", processor,
-     "The other time settings need `event`, except `time.confirm.records`; see "
-     "[Time](../fencing/TIME.md)",
+     "A Processor with a timer callback has to set it. The other time settings need `event`, "
+     "except `time.confirm.records`; see [Time](../fencing/TIME.md)",
      exclusive},
     {"time.grace.ms", number(0), "0", processor,
      "How far the watermark stays behind the partition's time", exclusive},
@@ -229,6 +229,11 @@ constexpr SettingKey rows[] = {
     {"time.order", choice("arrival event"), "arrival", processor,
      "With `event`, a later stage folds its records [in time "
      "order](../fencing/STAGES.md#the-order)",
+     exclusive},
+    {"input.partitioner", choice("murmur2_random consistent_random fnv1a_random any"), "",
+     processor,
+     "How the input's producers [place keys](../fencing/REFERENCE.md#the-inputs-partitioner). "
+     "Without it, any one of the first three passes. `any` turns the check off",
      exclusive},
     {"deployment.accept", text, "", processor,
      "The [changes of a topology](../fencing/STAGES.md#changing-a-topology) whose loss you accept",

@@ -1,10 +1,9 @@
 // The deployment is checked on an event loop of its own, before any Processor runs.
 #include <asio/co_spawn.hpp>
 #include <asio/io_context.hpp>
-#include <asio/signal_set.hpp>
-#include <csignal>
 
 #include "client/network/system_clock.h"
+#include "client/system/stop_signals.h"
 #include "fencing/deployment/deployment.h"
 #include "fencing/runtime/settings.h"
 #include "fencing/topology.h"
@@ -43,11 +42,9 @@ Result<void> TopologyRunner::deploy() {
 
   client::SystemClock clock;
   asio::io_context io{1};
-  asio::signal_set signals(io);
+  std::optional<client::StopSignals> signals;
   if (first.options.stops_on_signals) {
-    signals.add(SIGINT);
-    signals.add(SIGTERM);
-    signals.async_wait([this](const asio::error_code& error, int) {
+    signals.emplace(io.get_executor()).async_wait([this](const asio::error_code& error, int) {
       if (!error) stop();
     });
   }

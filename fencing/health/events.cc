@@ -48,6 +48,8 @@ std::string describe_cause(const ProcessorEvent& event) {
       return "a write was refused" + describe_bad_step(event);
     case EventCause::write_too_large:
       return "a write is too large" + describe_bad_step(event);
+    case EventCause::misplaced_key:
+      return "a new key is in the wrong partition" + describe_bad_step(event);
     default:
       return event.detail;
   }

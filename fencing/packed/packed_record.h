@@ -54,6 +54,12 @@ class PackedRecord {
     take_text(at);
     return take_text(at);
   }
+  [[nodiscard]] std::int64_t timestamp() const {
+    const char* at = begin_;
+    take_text(at);
+    take_text(at);
+    return take<std::int64_t>(at);
+  }
   // Into a Record or a NewRecord, which borrows the bytes. Reusing one saves its allocations.
   void unpack(auto& record) const {
     const char* at = begin_;

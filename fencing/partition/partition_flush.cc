@@ -123,6 +123,7 @@ asio::awaitable<void> PartitionFlusher::seal_and_send(StateStore& store, Commit&
 client::Task<NextAction> PartitionFlusher::flush(StateStore& store, bool is_last,
                                                  asio::awaitable<void> meanwhile) {
   reporter_.note_waiting("a flush to commit");
+  if (steps_.misplaced()) co_return co_await after_misplaced_key();
   const PartitionInput& input = folder_.input();
   const InputPosition position = input.position();
   const Result<Counts> counts = co_await builder_.count_output_partitions();
@@ -135,6 +136,7 @@ client::Task<NextAction> PartitionFlusher::flush(StateStore& store, bool is_last
   if (!output)
     co_return after_refusal(steps_.note_refused_output(steps_.output().misrouted(*counts)),
                             output.error().text);
+  if (const Result<void> kept = co_await check_retention(*output); !kept) co_return kept.error();
   const Result<void> hook = co_await builder_.call_hook(position, folded.offset);
   if (!hook) {
     reporter_.warn({EventCause::commit_hook_failed,
@@ -257,6 +259,31 @@ client::Task<NextAction> PartitionFlusher::after_denied_partition(const WriteOut
   failures_.note(outcome.text);
   reporter_.warn({EventCause::flush_failed, outcome.text}, static_cast<int>(outcome.error_code));
   co_return Next::take_over;
+}
+
+// The key may fit a partition count that this instance did not know when it folded the record.
+client::Task<NextAction> PartitionFlusher::after_misplaced_key() {
+  const MisplacedKey misplaced = steps_.misplaced().value();
+  TopicWatch& topics = services_.topics;
+  topics.note_state();
+  const Result<void> confirmed =
+      co_await topics.confirm_partitions(transactional_id_of(options_.owner), folder_.folded_at());
+  if (!confirmed) co_return confirmed.error();
+  if (topics.input_partitions() == misplaced.partitions) co_return refuse(misplaced.event);
+  roll_back();
+  co_return Next::go_on;
+}
+
+client::Task<void> PartitionFlusher::check_retention(const PackedOutput& output) {
+  const Result<std::optional<ProcessorEvent>> expired = co_await services_.retention.check(output);
+  if (!expired) co_return expired.error();
+  if (const std::optional<ProcessorEvent>& cause = *expired) co_return refuse(*cause);
+  co_return Result<void>();
+}
+
+Error PartitionFlusher::refuse(const ProcessorEvent& cause) {
+  reporter_.note_recovery_event(cause);
+  return Error{ErrorKind::refused, to_string(cause)};
 }
 
 Result<NextAction> PartitionFlusher::after_refusal(Blame blame, const std::string& text) {

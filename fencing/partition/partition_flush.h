@@ -27,7 +27,8 @@ class PartitionFlusher {
   // Commits the steps, or rolls them and the input back. `is_last` before the partition is given
   // up. `meanwhile`, if valid, runs while is_committing(), whose end interrupts the folder. Its
   // steps belong to the next flush, and are rolled back if this one fails. Errors: those of the
-  // output topics' lookup; refused for a write that cannot succeed.
+  // output topics' lookup; refused for a write that cannot succeed, a misplaced key, or output that
+  // retention would delete at once.
   client::Task<NextAction> flush(StateStore& store, bool is_last, asio::awaitable<void> meanwhile);
 
  private:
@@ -62,6 +63,9 @@ class PartitionFlusher {
   Result<Next> after_failure(const StateStore& store, const WriteOutcome& outcome,
                              const Counts& counts, Duration elapsed);
   client::Task<Next> after_denied_partition(const WriteOutcome& outcome, const Counts& counts);
+  client::Task<Next> after_misplaced_key();
+  client::Task<void> check_retention(const PackedOutput& output);
+  Error refuse(const ProcessorEvent& cause);
   Result<Next> after_refusal(Blame blame, const std::string& text);
   void warn_of_slow_flush(const FlushSize& size, Duration elapsed);
   void roll_back();

@@ -247,7 +247,7 @@ asio::awaitable<PartitionTask::Next> PartitionTask::flush(bool is_last) {
     services_->workers->wake_all();
   }
   if (!next && fail_if_refused()) co_return Next::take_over;
-  if (!next) co_return after(next.error(), {EventCause::flush_failed});
+  if (!next) co_return after(next.error(), reporter_.take_failure(EventCause::flush_failed));
   if (*next == Next::go_on) folding_since_ = clock_.now();
   co_return *next;
 }

@@ -8,6 +8,7 @@
 #include "fencing/health/partition_reporter.h"
 #include "fencing/partition/deployment_watch.h"
 #include "fencing/partition/downstream_watch.h"
+#include "fencing/partition/retention_watch.h"
 #include "fencing/partition/topic_watch.h"
 #include "fencing/partition/workers.h"
 #include "fencing/state/memory_budget.h"
@@ -29,6 +30,7 @@ struct TaskServices : ReportServices {
         topics(executor, used_cluster, refetcher, options),
         downstream(used_cluster, fetcher, options),
         deployment(used_cluster, fetcher, options),
+        retention(used_cluster, options),
         counters(used_counters),
         workers(options.workers
                     ? options.workers
@@ -58,6 +60,7 @@ struct TaskServices : ReportServices {
   TopicWatch topics;
   DownstreamWatch downstream;
   DeploymentWatch deployment;
+  RetentionWatch retention;
   ProcessorCounters& counters;
   std::shared_ptr<Workers> workers;
   MemoryBudget memory;

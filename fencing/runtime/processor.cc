@@ -6,9 +6,7 @@
 #include <asio/detached.hpp>
 #include <asio/io_context.hpp>
 #include <asio/post.hpp>
-#include <asio/signal_set.hpp>
 #include <atomic>
-#include <csignal>
 
 #ifdef __GLIBC__
 #include <malloc.h>
@@ -16,6 +14,7 @@
 
 #include "client/network/system_clock.h"
 #include "client/routing/retry.h"
+#include "client/system/stop_signals.h"
 #include "fencing/runtime/memory_watch.h"
 #include "fencing/runtime/settings.h"
 #include "fencing/runtime/worker_threads.h"
@@ -80,12 +79,8 @@ class Processor::Runtime {
 
  private:
   Result<void> run_event_loop() {
-    asio::signal_set signals(io_);
-    if (options_.stops_on_signals) {
-      signals.add(SIGINT);
-      signals.add(SIGTERM);
-      await_signal(signals);
-    }
+    std::optional<client::StopSignals> signals;
+    if (options_.stops_on_signals) await_signal(signals.emplace(io_.get_executor()));
     asio::co_spawn(io_, check_and_process(),
                    [this](const std::exception_ptr& thrown, Result<void> ended) {
                      if (thrown) std::rethrow_exception(thrown);
@@ -181,7 +176,7 @@ class Processor::Runtime {
     if (!has_started_) result_.emplace();
   }
 
-  void await_signal(asio::signal_set& signals) {
+  void await_signal(client::StopSignals& signals) {
     signals.async_wait([this, &signals](const asio::error_code& error, int) {
       if (error) return;
       if (stopping_since_ && clock_.now() >= *stopping_since_ + repeated_signal_delay) {

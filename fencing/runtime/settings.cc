@@ -89,9 +89,17 @@ void read_step_settings(const ProcessorOptions& options, client::SettingReader& 
   reader.read("time.confirm.records", time.confirming_records);
   if (std::int32_t idle_ms = 0; reader.read("time.idle.ms", idle_ms)) time.idle_ms = idle_ms;
   read_stage_settings(options, reader, task);
+  if (const std::string name = reader.word("input.partitioner"); !name.empty())
+    std::erase_if(task.input_partitioners, [&name](const auto& it) { return it.name != name; });
   if (!time.is_event_time && (reader.is_set("time.grace.ms") || time.idle_ms || task.event_time ||
                               time.has_upstream() || time.has_downstream()))
     reader.reject("time.mode", "event to use the other time settings or event_time");
+  if (task.on_timer && !reader.is_set("time.mode"))
+    reader.fail(invalid_argument(
+        "a Processor with a timer callback needs the setting time.mode. With time.mode=event, "
+        "timers follow the records' timestamps, so a delayed input gives the same result. With "
+        "time.mode=wall-clock, they follow this machine's clock, and can fire while a record that "
+        "would cancel them is still on its way"));
 }
 
 // `task` has the application's callbacks.

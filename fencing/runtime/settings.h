@@ -26,7 +26,7 @@ Result<ProcessorSettings> resolve_settings(const ProcessorOptions& options, Fold
 Result<ProcessorSettings> resolve_settings(const ProcessorOptions& options, ContextFold fold,
                                            TimerCallback on_timer);
 // Fills in only what decides the result of a step: the topics, the time and the policy for bad
-// records. It needs no broker and no group. Errors: as above.
+// records. It needs no broker and no group. Set task.on_timer first. Errors: as above.
 Result<void> resolve_steps(const ProcessorOptions& options, PartitionTaskOptions& task);
 
 // Appends the settings that choose a rebalance protocol: "eager", "cooperative" or "consumer".

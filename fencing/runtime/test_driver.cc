@@ -22,6 +22,12 @@ std::optional<std::string> copied_text(const protocol::OptionalBytes& bytes) {
   return bytes ? std::optional(std::string(bytes->text())) : std::nullopt;
 }
 
+PartitionTaskOptions options_with(TimerCallback on_timer) {
+  PartitionTaskOptions options;
+  options.on_timer = std::move(on_timer);
+  return options;
+}
+
 // A driver's partition number depends on the link.
 protocol::NewRecord sent_by(std::int32_t partition, protocol::NewRecord record) {
   if (std::optional<RecordOrigin> origin = RecordOrigin::of({.headers = record.headers})) {
@@ -39,7 +45,8 @@ struct TestDriver::Partition {
     std::int32_t number = 0;  // among the partitions of its group
   };
 
-  explicit Partition(const ProcessorOptions& chosen) : resolved(resolve_steps(chosen, options)) {
+  explicit Partition(const ProcessorOptions& chosen, TimerCallback on_timer = {})
+      : options(options_with(std::move(on_timer))), resolved(resolve_steps(chosen, options)) {
     state.time.upstream = UpstreamTimes(options.time.upstream_groups);
     steps.gate().keep_all_in_memory();
   }
@@ -164,9 +171,8 @@ TestDriver::TestDriver(const ProcessorOptions& options, Fold fold)
 }
 
 TestDriver::TestDriver(const ProcessorOptions& options, ContextFold fold, TimerCallback on_timer)
-    : partition_(std::make_unique<Partition>(options)) {
+    : partition_(std::make_unique<Partition>(options, std::move(on_timer))) {
   partition_->options.context_fold = std::move(fold);
-  partition_->options.on_timer = std::move(on_timer);
 }
 
 TestDriver::~TestDriver() = default;

@@ -20,7 +20,8 @@ std::string_view key_of_setting(std::string_view setting) {
 // The keys that do not reach this stage from the topology's settings or their file.
 std::vector<std::string> withheld_keys(const TopologyStage& stage) {
   if (stage.after.empty()) return {"time.order"};
-  return {"time.grace.ms", "time.confirm.records", "time.idle.ms", "auto.offset.reset"};
+  return {"time.grace.ms", "time.confirm.records", "time.idle.ms", "auto.offset.reset",
+          "input.partitioner"};
 }
 
 // Every stage loads the whole file, so an empty value has to take a withheld key back.
@@ -107,6 +108,7 @@ Result<std::vector<Stage>> stages_of(const Topology& topology) {
   for (const TopologyStage& it : topology.stages) {
     stages.push_back({derive_options(topology, it), it.fold, it.on_timer});
     PartitionTaskOptions task;
+    task.on_timer = it.on_timer;
     if (const Result<void> read = resolve_steps(stages.back().options, task); !read)
       return Error{read.error().kind, "stage '" + it.name + "': " + read.error().text};
   }

@@ -1,5 +1,5 @@
-// Entries have fixed addresses, and a flat hash set finds them. Only find_small() depends on the
-// order of that set.
+// Entries have fixed addresses, and a flat hash set finds them. Only find_small() and
+// sample_keys() depend on the order of that set.
 #include "fencing/state/state_table.h"
 
 #include <tsl/robin_set.h>
@@ -260,6 +260,15 @@ StateTable::Slot StateTable::find_small() const {
   }
   CHECK(smallest != nullptr);
   return find(smallest->key);
+}
+
+std::vector<std::string_view> StateTable::sample_keys(std::size_t count) const {
+  std::vector<std::string_view> keys;
+  for (const std::unique_ptr<Entry>& entry : entries_->all()) {
+    if (keys.size() == count) break;
+    if (!entry->is_removed) keys.emplace_back(entry->key);
+  }
+  return keys;
 }
 
 void StateTable::prefetch(std::span<const PackedRecord> records) const {

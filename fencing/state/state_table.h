@@ -65,6 +65,8 @@ class StateTable {
   [[nodiscard]] Slot find(std::string_view key) const;
   // The live key with the smallest snapshot among a sample of 64. The table must have a live key.
   [[nodiscard]] Slot find_small() const;
+  // Up to that many live keys; valid until the table changes.
+  [[nodiscard]] std::vector<std::string_view> sample_keys(std::size_t count) const;
   // Starts loading the entries of the first 64 keys into the cache, so that their misses overlap.
   void prefetch(std::span<const PackedRecord> records) const;
   // Of the key, its state and its timer.

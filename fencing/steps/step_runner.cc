@@ -168,6 +168,7 @@ StepResult StepRunner::fold_waiting(InputPosition position) {
 
 // An operator may have moved the offset past waiting records.
 InputPosition StepRunner::resume(InputPosition position, bool is_input_recreated) {
+  placement_.begin();
   const WaitingRange stored = state_.time.waiting;
   if (!is_input_recreated && position.offset < stored.end()) {
     const InputPosition end(stored.end(), stored.end_epoch);
@@ -217,6 +218,9 @@ StepResult StepRunner::call_fold(const protocol::Record& record,
                            : run(step, call);
   record_time_.offset = -1;
   if (result != StepResult::applied) return result;
+  if (!step.slot.state && !pending_.misplaced)
+    if (auto misplaced = placement_.check(input, gate_.input_partitions()))
+      pending_.misplaced = std::move(misplaced);
   if (options_.time.is_event_time || options_.on_timer) time_.after_record(time_ms);
   ++folded_records_;
   if (input.is_late) ++pending_.late_records;
@@ -241,6 +245,7 @@ StepResult StepRunner::apply(const StepCall& step, NewState state, const StepCon
   }
   if (context.has_output()) pending_.last_source = step.source;
   count(step, snapshot_bytes, false);
+  if (state) placement_.note_state();
   state_.table.put(step.slot, std::move(state), context.timer_ms(), step.source);
   return StepResult::applied;
 }

@@ -10,6 +10,7 @@
 
 #include "fencing/stages/stage_gate.h"
 #include "fencing/steps/bad_steps.h"
+#include "fencing/steps/key_placement.h"
 #include "fencing/steps/step_context.h"
 
 namespace fencepost::fencing {
@@ -92,6 +93,8 @@ class StepRunner {
   [[nodiscard]] bool is_full() const;
   [[nodiscard]] const OutputBuffer& output() const { return output_; }
   [[nodiscard]] const SkipList& skipped() const { return pending_.skipped; }
+  // The first one among them. They must then not be committed.
+  [[nodiscard]] const std::optional<MisplacedKey>& misplaced() const { return pending_.misplaced; }
   [[nodiscard]] std::int64_t bad_steps() const { return pending_.bad_records; }
   // Whether the fold or the timer callback has run in one of them.
   [[nodiscard]] bool has_call() const { return pending_.has_call; }
@@ -147,6 +150,7 @@ class StepRunner {
     std::size_t first_snapshot_bytes = 0;
     bool is_isolated = false;
     SkipList skipped = {};
+    std::optional<MisplacedKey> misplaced = std::nullopt;
   };
   struct Sealed {
     Pending pending = {};
@@ -195,6 +199,7 @@ class StepRunner {
   MemoryShare memory_;
   StageGate gate_;
   OriginMarker marker_;
+  KeyPlacement placement_{options_, state_};
   std::int64_t folded_records_ = 0;
   std::optional<Watermark> sent_;  // with the last flush; unknown after a takeover
   std::int64_t downstream_awaits_ms_ = 0;

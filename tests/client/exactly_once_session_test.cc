@@ -1,6 +1,7 @@
 // The session under one fault at a time. tests/long/client-relay runs `check` on the example.
 #include "client/exactly_once_session.h"
 
+#include <csignal>
 #include <future>
 #include <thread>
 
@@ -43,6 +44,15 @@ struct RelayWorld : ServedWorld {
 };
 
 }  // namespace
+
+TEST_CASE("A session gives SIGTERM back to the program's handler", "[session]") {
+  RelayWorld world;
+  const auto before = std::signal(SIGTERM, SIG_IGN);
+  ExactlyOnceSession session({"in"}, world.options({"group.id=g"}));
+  const Status ended = session.run([](const Batch&, Transaction&) { std::raise(SIGTERM); });
+  CHECK(std::signal(SIGTERM, before) == SIG_IGN);
+  CHECK(ended.text.empty());
+}
 
 TEST_CASE("A session copies each record once, whatever ends a transaction", "[session]") {
   RelayWorld world;

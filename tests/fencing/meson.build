@@ -35,6 +35,9 @@ fencing_test = executable('fencing_test', files(
   'count_rule_test.cc',
   'processor_count_test.cc',
   'memory_watch_test.cc',
+  'processor_placement_test.cc',
+  'processor_retention_test.cc',
+  'stop_signals_test.cc',
 ), objects: optimized_objects, override_options: unoptimised, link_with: [test_main, client_world, owner_world],
   dependencies: [fencing_example, process, simulated_cluster, catch2])
 test('fencing', fencing_test, args: '~[simulation]', timeout: 120, suite: 'quick')

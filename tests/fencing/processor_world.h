@@ -124,7 +124,11 @@ struct ProcessorWorld : tests::SimulatedCluster {
   std::int64_t offset() { return committed_offset("g", "in", 0); }
   [[nodiscard]] ProcessorStatus status() const { return host->processor().status(); }
 
-  ProcessorOptions options{"in", "state", {"bootstrap.servers=b:1", "group.id=g"}};
+  // The tests choose each record's partition.
+  ProcessorOptions options{
+      "in",
+      "state",
+      {"bootstrap.servers=b:1", "group.id=g", "time.mode=wall-clock", "input.partitioner=any"}};
   Fold fold = concatenate;
   ContextFold context_fold;  // instead of `fold`
   TimerCallback on_timer;

@@ -103,7 +103,7 @@ TEST_CASE("A user's output and timers are checked against the same calls in the 
 
 TEST_CASE("A timer of 15 minutes is fired in both time modes", "[simulation]") {
   SimulationOptions options{.workload = order_workload(), .runs = 2};
-  if (GENERATE(false, true)) options.workload.settings.clear();
+  if (GENERATE(false, true)) options.workload.settings = {"time.mode=wall-clock"};
   const SimulationReport report = simulate(options);
   INFO(to_string(report));
   CHECK(report.paths.at("workload: timer callback").runs == 2);
@@ -123,6 +123,8 @@ TEST_CASE("The report names the parts of a workload that never ran", "[simulatio
   CHECK(to_string(report).find("never ran: the workload's timer callback") != std::string::npos);
   options.workload.settings = {"time.mode=events"};
   CHECK(simulate(options).failure.value().violation.starts_with("time.mode has to be"));
+  options.workload.settings.clear();
+  CHECK(simulate(options).failure.value().violation.contains("needs the setting time.mode"));
 }
 
 TEST_CASE("Generated records keep their timestamps and headers", "[simulation]") {
@@ -415,6 +417,20 @@ TEST_CASE("Repairs hold when compaction has removed what names a moved input",
   INFO(to_string(report));
   CHECK(report.ok());
   CHECK_THAT(trace, Catch::Contains("the input moves") && Catch::Contains("compaction"));
+}
+
+TEST_CASE("A wrong result that the manual admits is a known fault, and no pass",
+          "[simulation][repair]") {
+  const auto [seed, name] = GENERATE(table<std::uint64_t, std::string>({
+      {700020827, "records take effect twice under a forgotten label"},
+  }));
+  SimulationOptions options{.workload = {}, .runs = 1, .seed = seed};
+  options.makes_repairs = [](std::uint64_t) { return true; };
+  const SimulationReport report = simulate(options);
+  INFO(to_string(report));
+  CHECK(report.known_faults == std::map<std::string, Occurrences>{{name, {1, seed}}});
+  CHECK(report.failure.value().symptom == Symptom::unproven);
+  CHECK(to_string(report).starts_with("Known faults"));
 }
 
 TEST_CASE("A fold with hidden state fails, and needs no fault for it", "[simulation]") {

@@ -14,6 +14,7 @@ inline fencing::AsyncProcessorOptions tally_worker(const std::string& snapshot_t
   options.task.source_in_value = fencing::example::source_in_tally;
   options.task.flush = {
       .interval = Duration(), .keys_max = owner.cap, .offset_interval = commit_interval};
+  options.task.input_partitioners.clear();  // the tests choose each record's partition
   options.task.owner = std::move(owner);
   options.task.owner.snapshots.topic = snapshot_topic;
   return options;

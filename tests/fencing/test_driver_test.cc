@@ -3,6 +3,7 @@
 
 #include "fencing/example/orders.h"
 #include "fencing/example/sessions.h"
+#include "fencing/topology.h"
 
 #include "tests/catch.h"
 
@@ -151,7 +152,7 @@ TEST_CASE("The application's function gives the time, and the fold sees what is 
 }
 
 TEST_CASE("Without event time, the driver's wall clock follows the records", "[driver][time]") {
-  Shop shop(order_options_with({"time.mode=", "time.grace.ms="}));
+  Shop shop(order_options_with({"time.mode=wall-clock", "time.grace.ms="}));
   shop.send("a", "order", 0);
   shop.traffic(1, 15 * minute_ms);
   CHECK(shop.results() == Results{"expired"});
@@ -161,7 +162,7 @@ TEST_CASE("Without event time, the driver's wall clock follows the records", "[d
 
 TEST_CASE("A record from a fast clock fires no timer before the driver's wall clock",
           "[driver][time]") {
-  Shop shop(order_options_with({"time.mode=", "time.grace.ms="}));
+  Shop shop(order_options_with({"time.mode=wall-clock", "time.grace.ms="}));
   shop.send("a", "order", 0);
   REQUIRE(shop.feed({"b", "order", noon_ms + 60 * minute_ms, {}, noon_ms + minute_ms}).ok());
   shop.send("a", "pay", 2 * minute_ms);
@@ -236,6 +237,24 @@ TEST_CASE("A wrong time setting is named", "[driver][time]") {
       {"time.confirm.records=0", "time.confirm.records has to be a number from 1 to 100"},
   }));
   CHECK(Shop(order_options_with({setting})).advance_time(1).error().text.starts_with(text));
+}
+
+TEST_CASE("Timers need a time mode in a Processor, a driver and a topology", "[driver][time]") {
+  const ProcessorOptions options{"in", "state", {"bootstrap.servers=127.0.0.1:1", "group.id=g"}};
+  const Topology topology{"t",
+                          {{.name = "s",
+                            .input = "in",
+                            .fold = example::fold_order,
+                            .on_timer = example::expire_order}},
+                          {"time.mode="}};
+  for (const Error& error :
+       {Processor(options, example::fold_order, example::expire_order).run().error(),
+        TestDriver(options, example::fold_order, example::expire_order).feed({"a", "pay"}).error(),
+        stages_of(topology).error()}) {
+    CHECK(error.kind == ErrorKind::invalid_argument);
+    CHECK(error.text.contains("a timer callback needs the setting time.mode"));
+  }
+  CHECK(TestDriver(options, example::fold_order, nullptr).feed({"a", "pay"}).ok());
 }
 
 TEST_CASE("The driver fires timers in a pause that is longer than time.idle.ms", "[driver]") {

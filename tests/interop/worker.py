@@ -190,7 +190,7 @@ def compressed_input_is_decoded_lazily(fencepost):
     text = "".join(f"k{index % 100}:1{' ' * 1000}\n" for index in range(count))
     for partition in range(partitions):
         kcat(cluster, "-P", "-K:", "-t", "in", "-z", "zstd", "-p", str(partition), text=text)
-    worker = Worker(fencepost, cluster.address[1])
+    worker = Worker(fencepost, cluster.address[1], "-X", "input.partitioner=any")
     wait_until(lambda: worker.partitions("committedOffset") == [count] * partitions)
     with open(f"/proc/{worker.process.pid}/status") as status:
         peak_kib = int(re.search(r"VmHWM:\s*(\d+)", status.read()).group(1))

@@ -70,6 +70,8 @@ Result<minibroker::ClusterSettings> trial_cluster(const Arguments& arguments,
     settings.broker_config["group.share.assignment.interval.ms"] = "0";
   // Retention would delete input with old timestamps in the middle of a run.
   settings.log_initial_task_delay = std::chrono::hours(24);
+  // A program may refuse to write output that is older than its topic's retention.
+  settings.broker_config["log.retention.ms"] = "-1";
   for (const std::string& feature : arguments.features)
     if (const Result<void> set = set_feature(settings, feature); !set) return set.error();
   for (const std::string& assignment : arguments.configuration)

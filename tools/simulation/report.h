@@ -45,6 +45,9 @@ struct SimulationReport {
   std::map<std::string, Occurrences> situations = {};
   std::map<std::string, Occurrences> excused = {};   // runs that prove nothing, by their reason
   std::map<std::string, Occurrences> warnings = {};  // signs of a mistake that the check ignores
+  // Runs with a wrong result that the manual lists as a limit, by its name. They prove nothing, and
+  // are not among `excused`.
+  std::map<std::string, Occurrences> known_faults = {};
 
   // Whether no run has failed, and at least half of them prove something.
   [[nodiscard]] bool ok() const { return !failure; }

@@ -73,6 +73,7 @@ Findings run_seed(std::uint64_t seed, const SimulationOptions& options) {
     findings.violation = further.violation;
     findings.digest += further.digest;
     if (findings.excuse.empty()) findings.excuse = further.excuse;
+    findings.note_known_fault(further.known_fault);
     for (const auto& [situation, is_reached] : further.situations)
       findings.meet(situation, is_reached);
     for (const auto& [path, is_reached] : further.paths) findings.reach(path, is_reached);

@@ -145,9 +145,9 @@ client::Task<SentInput> produce_events(client::ClusterClient& cluster,
     const Instant now = cluster.clock().now();
     const int count = std::max(input.events_per_second / rounds_per_second, 1);
     for (int i = 0; i < count; ++i) {
-      auto partition = static_cast<std::int32_t>(random.below(sent.partitions.size()));
+      const auto drawn = static_cast<std::int32_t>(random.below(sent.partitions.size()));
       protocol::NewRecord record = draw_event(input, random, generator);
-      if (!topics.output.empty()) partition = partition_by_key(record, partition, sent, now);
+      const std::int32_t partition = partition_by_key(record, drawn, sent, now);
       send_event(producer.pipeline(), {topics.input, partition}, std::move(record), now, sent,
                  awaited);
     }

@@ -58,7 +58,8 @@ fencing::ProcessorOptions actor_processor_options(const StepRun& run) {
       .settings = {"bootstrap.servers=" + to_string(run.world->bootstrap().front()),
                    "group.id=" + run.naming->real(run.actor->group),
                    "session.timeout.ms=" + std::to_string(to_milliseconds(session)),
-                   "transactional.id.prefix=" + run.naming->real("fencepost")},
+                   "transactional.id.prefix=" + run.naming->real("fencepost"),
+                   "input.partitioner=any"},  // a scenario names each record's partition
       .flush = {.interval = Duration()},
       .fence =
           arguments.text("fence") == "none" ? fencing::Fence::none : fencing::Fence::generation,

@@ -32,6 +32,7 @@ struct Findings {
   std::map<Situation, bool> situations;  // whether each that applies was reached
   std::string excuse;                    // why the run proves nothing; empty if it does
   std::set<std::string> warnings;
+  std::string known_fault;  // the first wrong result of a kind that the manual lists as a limit
 
   void violate(const std::string& text) {
     if (!std::exchange(is_over, true)) violation = text;
@@ -47,6 +48,10 @@ struct Findings {
   }
   void end_without_proof(const std::string& reason) {
     if (!std::exchange(is_over, true)) excuse = reason;
+  }
+  // The run is no pass. It goes on, because a violation would still count.
+  void note_known_fault(std::string_view name) {
+    if (known_fault.empty()) known_fault = name;
   }
   // With false, it notes only that the situation applies to this workload.
   void meet(Situation situation, bool is_reached = true) { situations[situation] |= is_reached; }

@@ -17,16 +17,22 @@ std::string occurrence_table(const std::string& title,
   return text + "\n";
 }
 
+std::string tables_of_runs_without_proof(const SimulationReport& report) {
+  return occurrence_table("Known faults: runs with a wrong result", report.known_faults) +
+         occurrence_table("Runs that prove nothing", report.excused);
+}
+
 std::string text_of_pass(const SimulationReport& report) {
   std::string text = occurrence_table("Paths reached", report.paths) +
                      occurrence_table("Situations reached", report.situations) +
                      occurrence_table("Harm that Kafka permits", report.permitted) +
-                     occurrence_table("Runs that prove nothing", report.excused) +
+                     tables_of_runs_without_proof(report) +
                      occurrence_table("Warnings", report.warnings);
   for (const std::string& part : report.never_ran) text += "never ran: " + part + "\n";
   for (const std::string& it : report.never_reached()) text += "never reached: " + it + "\n";
   std::uint64_t proving = report.runs;
   for (const auto& [reason, it] : report.excused) proving -= it.runs;
+  for (const auto& [name, it] : report.known_faults) proving -= it.runs;
   return text + fmt::format("every claim holds in {} {}{}, digest {:016x}\n", proving,
                             proving == 1 ? "run" : "runs",
                             proving < report.runs ? fmt::format(" of {}", report.runs) : "",
@@ -46,8 +52,7 @@ std::string to_string(const SimulationReport& report) {
   if (!report.failure) return text_of_pass(report);
   const Failure& failure = *report.failure;
   if (failure.symptom == Symptom::unproven)
-    return occurrence_table("Runs that prove nothing", report.excused) + "UNKNOWN " +
-           failure.violation + "\n";
+    return tables_of_runs_without_proof(report) + "UNKNOWN " + failure.violation + "\n";
   std::string text = "BROKEN  " + failure.violation + "\n";
   if (!failure.state.empty()) text += "state   " + failure.state + "\n";
   for (const std::string& it : failure.problems) text += "client  " + it + "\n";

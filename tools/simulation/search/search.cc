@@ -46,9 +46,13 @@ void add_findings(SimulationReport& report, std::uint64_t seed, const Findings& 
   }
   for (const auto& [situation, is_reached] : findings.situations) {
     Occurrences& occurrences = report.situations[std::string(name_of(situation))];
-    if (is_reached && findings.excuse.empty()) count_run(occurrences, seed);
+    if (is_reached && findings.excuse.empty() && findings.known_fault.empty())
+      count_run(occurrences, seed);
   }
-  if (!findings.excuse.empty()) count_run(report.excused[findings.excuse], seed);
+  if (!findings.known_fault.empty())
+    count_run(report.known_faults[findings.known_fault], seed);
+  else if (!findings.excuse.empty())
+    count_run(report.excused[findings.excuse], seed);
   for (const std::string& it : findings.warnings) count_run(report.warnings[it], seed);
   for (const std::string& harm : findings.permitted) count_run(report.permitted[harm], seed);
   for (const std::string& part : findings.never_ran)
@@ -57,11 +61,13 @@ void add_findings(SimulationReport& report, std::uint64_t seed, const Findings& 
 }
 
 void require_evidence(SimulationReport& report) {
+  std::map<std::string, Occurrences> reasons = report.excused;
+  reasons.insert(report.known_faults.begin(), report.known_faults.end());
   std::uint64_t excused = 0;
-  for (const auto& [reason, it] : report.excused) excused += it.runs;
+  for (const auto& [reason, it] : reasons) excused += it.runs;
   if (2 * excused <= report.runs) return;
   const auto& [reason, most] =
-      *std::ranges::max_element(report.excused, {}, [](const auto& it) { return it.second.runs; });
+      *std::ranges::max_element(reasons, {}, [](const auto& it) { return it.second.runs; });
   report.failure = Failure{
       .seed = most.first_seed,
       .violation = fmt::format("{} of {} runs prove nothing: {}", excused, report.runs, reason),

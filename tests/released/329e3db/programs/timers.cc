@@ -71,7 +71,8 @@ int main() {
   const auto report = simulation::simulate({.workload = {.generate = generate,
                                                          .context_fold = visit_page,
                                                          .on_timer = end_visit,
-                                                         .output_topics = {"visits"}},
+                                                         .output_topics = {"visits"},
+                                                         .settings = {"time.mode=wall-clock"}},
                                             .runs = 10});
   if (!report.ok()) return std::cerr << to_string(report), 2;
 
@@ -83,12 +84,13 @@ int main() {
                              " -t $t -X allow.auto.create.topics=true; done > /dev/null";
   if (std::system(create.c_str()) == 0 && fill(address)) {
     // The input is idle after one record, so the timer fires by the wall clock.
-    Processor visits({.input = "in",
-                      .snapshots = "state",
-                      .settings = {"bootstrap.servers=" + address, "group.id=visits"},
-                      .safety = {.requires_compaction = false},
-                      .stops_on_signals = false},
-                     visit_page, end_visit);
+    Processor visits(
+        {.input = "in",
+         .snapshots = "state",
+         .settings = {"bootstrap.servers=" + address, "group.id=visits", "time.mode=wall-clock"},
+         .safety = {.requires_compaction = false},
+         .stops_on_signals = false},
+        visit_page, end_visit);
     std::thread watch([&] {
       for (int i = 0; i < 600 && visits.counters().timers == 0; ++i)
         std::this_thread::sleep_for(std::chrono::milliseconds(100));

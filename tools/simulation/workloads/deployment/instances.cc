@@ -82,6 +82,7 @@ fencing::Topology Instances::topology_for(const Version& version, const std::str
   topology.replication_factor = static_cast<std::int16_t>(context_.plan.replicas);
   for (const std::string& it : processor_options(context_.plan, context_.around, name).settings)
     if (!it.starts_with("group.id=")) topology.settings.push_back(it);
+  topology.settings.emplace_back("input.partitioner=any");  // the ledger places the sales itself
   for (fencing::TopologyStage& stage : topology.stages)
     stage.configure = [this,
                        prefix = name + " " + stage.name + "  "](fencing::ProcessorOptions& it) {

@@ -194,6 +194,7 @@ Result<fencing::TimePolicy> time_policy_of(const Workload& workload) {
   fencing::ProcessorOptions options{input_topic, snapshot_topic, workload.settings};
   options.event_time = workload.event_time;
   fencing::PartitionTaskOptions task;
+  task.on_timer = workload.on_timer;
   if (const Result<void> resolved = fencing::resolve_steps(options, task); !resolved)
     return resolved.error();
   return task.time;

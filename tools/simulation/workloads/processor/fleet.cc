@@ -87,6 +87,9 @@ WireTap Fleet::tap(int worker) {
 fencing::ProcessorSettings Fleet::settings_of(int worker) {
   const Plan& plan = context_.plan;
   fencing::ProcessorOptions options = processor_options(plan, context_.around, worker_name(worker));
+  // The input draws each burst's partition, and the checkers keep a state for each partition.
+  options.settings.emplace_back("input.partitioner=any");
+  if (!plan.time.is_event_time) options.settings.emplace_back("time.mode=wall-clock");
   options.safety = context_.policies.safety;
   options.on_bad_record = context_.policies.on_bad_record;
   options.recovery_timeout = context_.policies.recovery_timeout;

@@ -63,6 +63,20 @@ std::string RepairLedger::judge_older_look(const Start& start) const {
              : "";
 }
 
+// The label is stored with the offset and with its copy, and a lost key can take the copy along.
+bool RepairLedger::is_label_stored() const {
+  const Offset* const asked = offset();
+  return !may_look_older() || (asked != nullptr && asked->committed_with &&
+                               asked->committed_with->label == snapshots.label);
+}
+
+std::string_view RepairLedger::known_fault(const Start& start) const {
+  if (start.first < snapshots.folded) return "records take effect twice under a forgotten label";
+  if (start.has_adopted && label == snapshots.label && snapshots.values != snapshots.written)
+    return "a forgotten label of state.adopt accepts a lost key";
+  return {};
+}
+
 std::string RepairLedger::judge(const Start& start) const {
   if (!start.first) return "the Processor reaches the end of its input without the newest record";
   const std::int64_t first = *start.first;
@@ -72,15 +86,12 @@ std::string RepairLedger::judge(const Start& start) const {
   const auto was_committed_for = [&](const Values& values) {
     return is_followed && asked->committed_with && asked->committed_with->values == values;
   };
-  // The label is stored with the offset and with its copy, and a lost key can take the copy along.
-  const bool is_label_stored =
-      !may_look_older() || (asked != nullptr && asked->committed_with &&
-                            asked->committed_with->label == snapshots.label);
-  if (start.has_adopted && label == snapshots.label && is_label_stored)
+  if (start.has_adopted && label == snapshots.label && is_label_stored())
     return "a label of state.adopt is used twice";
   if (start.skipped_to && !is_reset) return "a skip is reported, and nobody has reset the group";
-  // Without its label and its copy, that state looks as it did before its input moved.
-  const bool is_adopted_anew = start.has_adopted && is_followed && !is_label_stored && input > 0;
+  // Without its label and its copy, that state looks as it did before its input moved. This is a
+  // known_fault().
+  const bool is_adopted_anew = start.has_adopted && is_followed && !is_label_stored() && input > 0;
   if (first < snapshots.folded && !is_adopted_anew)
     return fmt::format("records {} to {} take effect twice", first, snapshots.folded - 1);
   if (may_look_older())

@@ -52,9 +52,12 @@ struct RepairLedger {
   [[nodiscard]] bool may_look_older() const {
     return compacts && (snapshots.values != snapshots.written || snapshots.is_copy_on_tombstone);
   }
+  [[nodiscard]] bool is_label_stored() const;
   [[nodiscard]] std::string judge_older_look(const Start& start) const;
   // For a process that has reached the end of the input. Returns the violation, or is empty.
   [[nodiscard]] std::string judge(const Start& start) const;
+  // For a start without a violation: the name of its wrong result, or empty.
+  [[nodiscard]] std::string_view known_fault(const Start& start) const;
   void note_loss(const std::string& key);
   void note_expired_tombstone();
   // Folds the input as that process must have done.

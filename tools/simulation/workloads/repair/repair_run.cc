@@ -229,8 +229,11 @@ class RepairRun {
     RepairLedger::Start start{resumes_at_copy_};
     const std::map<std::int64_t, bool> before = list_snapshots(plan_.partition);
     const Cause cause = run_process(start, false, true).cause;
-    if (is_count_erased && !has_copy_among(before)) return;  // the manual states this limit
-    if ((cause != Cause::added_partitions && cause != Cause::missing_offset) || start.first)
+    const bool is_refused =
+        (cause == Cause::added_partitions || cause == Cause::missing_offset) && !start.first;
+    if (!is_refused && is_count_erased && !has_copy_among(before))
+      return context_.findings.note_known_fault("growth goes unnoticed once its count is erased");
+    if (!is_refused)
       context_.findings.violate("an added partition is not refused before a moved key is folded");
     context_.findings.reach("repair: growth refused beside an empty partition 0",
                             plan_.partition > 0);
@@ -321,6 +324,7 @@ class RepairRun {
     options.input = input_;
     options.snapshots = snapshots_;
     options.settings.push_back("group.id=" + group());
+    options.settings.emplace_back("input.partitioner=any");  // the plan chooses the partition
     if (ledger_.label > 0)
       options.settings.push_back(fmt::format("state.adopt=label-{}", ledger_.label));
     if (start.resumes_at_copy) options.safety.on_missing_offset = fencing::OffsetReset::earliest;
@@ -377,6 +381,7 @@ class RepairRun {
     Findings& findings = context_.findings;
     if (const std::string wrong = ledger_.judge(start); !wrong.empty())
       return findings.violate(wrong);
+    findings.note_known_fault(ledger_.known_fault(start));
     const RepairLedger::Offset* const asked = ledger_.offset();
     const bool repeats = start.first < ledger_.snapshots.next;
     findings.reach("repair: skipped records named", start.skipped_to.has_value());
