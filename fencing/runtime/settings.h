@@ -26,17 +26,16 @@ Result<ProcessorSettings> resolve_settings(const ProcessorOptions& options, Fold
 Result<ProcessorSettings> resolve_settings(const ProcessorOptions& options, ContextFold fold,
                                            TimerCallback on_timer);
 // Fills in only what decides the result of a step: the topics, the time and the policies.
-// It needs no broker and no group. Errors: as above.
+// It needs no broker and no group. Set task.on_timer first. Errors: as above.
 Result<void> resolve_steps(const ProcessorOptions& options, PartitionTaskOptions& task);
 
 // Appends the settings that choose a rebalance protocol: "handover", "eager", "cooperative" or
 // "consumer".
 inline void add_protocol_settings(std::string_view protocol, std::vector<std::string>& settings) {
   settings.emplace_back("group.protocol=") += protocol == "consumer" ? "consumer" : "classic";
-  settings.emplace_back("partition.assignment.strategy=") += protocol == "cooperative"
-                                                                 ? "cooperative-sticky"
-                                                             : protocol == "eager" ? "range"
-                                                                                   : "";
+  std::string& strategy = settings.emplace_back("partition.assignment.strategy=");
+  if (protocol == "eager") strategy += "range";
+  if (protocol == "cooperative") strategy += "cooperative-sticky";
 }
 
 }  // namespace fencepost::fencing

@@ -1,5 +1,5 @@
-// How long one partition's trouble, or one instance's, can hold up a stop, a rebalance and the other
-// partitions. The Processors have the default timeouts.
+// How long one partition's trouble, or one instance's, can hold up a stop, a rebalance and the
+// other partitions. The Processors have the default timeouts.
 #include "client/producer/partitioner.h"
 #include "client/routing/response_error.h"
 #include "tests/fencing/processor_world.h"

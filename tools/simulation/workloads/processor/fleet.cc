@@ -91,6 +91,9 @@ fencing::ProcessorSettings Fleet::settings_of(int worker, std::uint64_t seed) {
   fencing::ProcessorOptions options = processor_options(plan, context_.around, worker_name(worker));
   if (plan.has_eager_members && seed % 2 == 0)
     fencing::add_protocol_settings("eager", options.settings);
+  // The input draws each burst's partition, and the checkers keep a state for each partition.
+  options.settings.emplace_back("input.partitioner=any");
+  if (!plan.time.is_event_time) options.settings.emplace_back("time.mode=wall-clock");
   options.safety = context_.policies.safety;
   options.on_bad_record = context_.policies.on_bad_record;
   options.recovery_timeout = context_.policies.recovery_timeout;
