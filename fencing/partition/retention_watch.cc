@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <format>
+#include <utility>
 
 #include "client/consumer/reader.h"
 #include "client/routing/admin_requests.h"
@@ -28,16 +29,11 @@ bool begins_since(const std::vector<PackedRecord>& records, std::int64_t since_m
   return records.empty();
 }
 
-std::optional<std::int64_t> retention_of(const protocol::DescribeConfigsResponse& response) {
+std::map<std::string, std::string> values_of(const protocol::DescribeConfigsResponse& response) {
   std::map<std::string, std::string> values;
   for (const auto& result : response.results)
     for (const auto& config : result.configs) values[config.name] = config.value.value_or("");
-  const std::optional<std::int64_t> retention_ms =
-      parse_number<std::int64_t>(values["retention.ms"]);
-  if (retention_ms < 0 || !values["cleanup.policy"].contains("delete") ||
-      values["message.timestamp.type"] == "LogAppendTime")
-    return std::nullopt;
-  return retention_ms;
+  return values;
 }
 
 ProcessorEvent expired_output(const TopicPartition& partition, std::int64_t time_ms,
@@ -59,6 +55,7 @@ ProcessorEvent expired_output(const TopicPartition& partition, std::int64_t time
 RetentionWatch::RetentionWatch(client::ClusterClient& cluster, const PartitionTaskOptions& options)
     : cluster_(cluster),
       batch_bytes_max_(options.owner.pipeline.batch_bytes_max),
+      flush_bytes_max_(options.uncommitted_bytes_max),
       log_(options.log) {}
 
 client::Task<std::optional<ProcessorEvent>> RetentionWatch::check(const PackedOutput& output) {
@@ -70,8 +67,9 @@ client::Task<std::optional<ProcessorEvent>> RetentionWatch::check(const PackedOu
       const Result<void> read = co_await read_retention(partition, topic);
       if (!read) co_return read.error();
     }
-    const std::int64_t retention_ms = topic.retention_ms.value_or(INT64_MAX);
-    if (begins_since(records, now_ms - retention_ms, batch_bytes_max_)) continue;
+    const auto [retention_ms, segment_ms] = topic.limits;
+    if (begins_since(records, now_ms - std::max(retention_ms, segment_ms), batch_bytes_max_))
+      continue;
     const Result<bool> is_safe = co_await is_protected(partition, now_ms - retention_ms);
     if (!is_safe) co_return is_safe.error();
     if (!*is_safe)
@@ -79,6 +77,18 @@ client::Task<std::optional<ProcessorEvent>> RetentionWatch::check(const PackedOu
           expired_output(partition, records.front().timestamp(), now_ms, retention_ms));
   }
   co_return std::optional<ProcessorEvent>();
+}
+
+RetentionWatch::Limits RetentionWatch::limits_of(std::map<std::string, std::string> config) const {
+  const auto number = [&config](const char* key) {
+    return parse_number<std::int64_t>(config[key]).value_or(-1);
+  };
+  if (number("retention.ms") < 0 || !config["cleanup.policy"].contains("delete") ||
+      config["message.timestamp.type"] == "LogAppendTime")
+    return {};
+  const bool holds_flush = std::cmp_greater(number("segment.bytes"), flush_bytes_max_);
+  const std::int64_t jitter_ms = std::max<std::int64_t>(number("segment.jitter.ms"), 0);
+  return {number("retention.ms"), holds_flush ? number("segment.ms") - jitter_ms : 0};
 }
 
 // Any other error lets the flush go on, which reports a deleted topic or a missing ACL better.
@@ -90,11 +100,12 @@ bool RetentionWatch::is_passing(const Error& error, const TopicPartition& partit
 client::Task<void> RetentionWatch::read_retention(TopicPartition partition, Topic& topic) {
   protocol::DescribeConfigsRequest request =
       client::configs_request(client::ConfigResource::topic, partition.topic,
-                              {"cleanup.policy", "retention.ms", "message.timestamp.type"});
+                              {"cleanup.policy", "message.timestamp.type", "retention.ms",
+                               "segment.bytes", "segment.jitter.ms", "segment.ms"});
   Result<protocol::DescribeConfigsResponse> response =
       co_await cluster_.call_leader(partition, std::move(request));
   if (!response && is_passing(response.error(), partition)) co_return response.error();
-  topic.retention_ms = response ? retention_of(*response) : std::nullopt;
+  topic.limits = response ? limits_of(values_of(*response)) : Limits();
   topic.valid_until = cluster_.clock().now() + lookup_interval;
   if (response && client::first_error(*response) == protocol::ErrorCode::none)
     co_return Result<void>();

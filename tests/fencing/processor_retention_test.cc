@@ -63,6 +63,20 @@ TEST_CASE("Old output is committed to a topic that keeps it", "[processor][reten
   CHECK(world.warnings.empty());
 }
 
+TEST_CASE("Expired output passes if its commit marker keeps its segment",
+          "[processor][retention]") {
+  const auto [key, value, is_kept] = GENERATE(table<std::string, std::string, bool>({
+      {"segment.ms", "604800000", true},
+      {"segment.ms", "3600000", false},
+      {"segment.jitter.ms", "604000000", false},
+      {"segment.bytes", "1048576", false},
+  }));
+  RetentionWorld world({{"retention.ms", "3600000"}, {key, value}});
+  world.produce({"a=24"});
+  CHECK(world.process().contains(expired_text) == !is_kept);
+  CHECK(world.count_kept_results() == (is_kept ? 1 : 0));
+}
+
 TEST_CASE("One old result among recent ones is committed and kept", "[processor][retention]") {
   RetentionWorld world;
   SECTION("in one flush") {
@@ -115,6 +129,7 @@ TEST_CASE("A user who may not read the topic's configuration is warned once",
   }
   CHECK(world.stop().empty());
   CHECK(world.offset() == 2);
+  CHECK(world.count_kept_results() == 1);  // the first commit's marker protects only the second
   CHECK(world.warnings ==
         "cannot verify that topic out keeps output with old timestamps: "
         "TOPIC_AUTHORIZATION_FAILED; that check needs DescribeConfigs on the topic\n");

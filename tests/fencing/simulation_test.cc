@@ -81,6 +81,7 @@ TEST_CASE("A user's output and timers are checked against the same calls in the 
   const bool has_hidden_state = GENERATE(false, true);
   int calls = 0;
   options.workload.output_topics = {"closed"};
+  options.workload.settings = {"time.mode=wall-clock"};
   options.workload.context_fold = [](fencing::KeyState state, const fencing::InputRecord&,
                                      fencing::Context& context) {
     context.set_timer(context.now() + 700);
