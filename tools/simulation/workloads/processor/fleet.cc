@@ -86,10 +86,10 @@ WireTap Fleet::tap(int worker) {
   return tap;
 }
 
-fencing::ProcessorSettings Fleet::settings_of(int worker, std::uint64_t seed) {
+fencing::ProcessorSettings Fleet::settings_of(int worker) {
   const Plan& plan = context_.plan;
   fencing::ProcessorOptions options = processor_options(plan, context_.around, worker_name(worker));
-  if (plan.has_eager_members && seed % 2 == 0)
+  if (slot(worker).is_eager_beside_handover)
     fencing::add_protocol_settings("eager", options.settings);
   // The input draws each burst's partition, and the checkers keep a state for each partition.
   options.settings.emplace_back("input.partitioner=any");
@@ -155,7 +155,8 @@ void Fleet::on_event(int worker, const fencing::ProcessorEvent& event) {
 
 std::unique_ptr<Host> Fleet::start(int worker, std::uint64_t seed) {
   slot(worker) = {context_.policies, context_.now()};
-  fencing::ProcessorSettings settings = settings_of(worker, seed);
+  slot(worker).is_eager_beside_handover = context_.plan.has_eager_members && seed % 2 == 0;
+  fencing::ProcessorSettings settings = settings_of(worker);
   if (context_.plan.has_outages) add_outages(settings.processor.task);
   settings.processor.task.on_event = std::bind_front(&Fleet::on_event, this, worker);
   settings.processor.task.owner.on_late_offsets = [this](std::int32_t) {
@@ -166,7 +167,11 @@ std::unique_ptr<Host> Fleet::start(int worker, std::uint64_t seed) {
 }
 
 void Fleet::retire(int worker, const HostedProcessor& ended) {
-  if (!ended.is_killed() && ended.result() && !ended.result().value())
+  // A new coordinator knows only the strategy that the group has selected.
+  if (slot(worker).is_eager_beside_handover &&
+      ended.processor().membership().refusal() == protocol::ErrorCode::inconsistent_group_protocol)
+    context_.findings.permitted.insert("a new coordinator refuses an eager member, which restarts");
+  else if (!ended.is_killed() && ended.result() && !ended.result().value())
     operator_.judge_exit(worker, slot(worker).policies, ended.processor().stop_cause(),
                          ended.result().value().error(), slot(worker).is_instance_fenced);
   const fencing::ProcessorCounters& counters = ended.counters();

@@ -43,6 +43,7 @@ class Fleet {
     int warnings = 0;
     bool has_warned_of_slow_flush = false;
     bool is_instance_fenced = false;
+    bool is_eager_beside_handover = false;
     RevocationChecker revocations = {};
   };
 
@@ -52,7 +53,7 @@ class Fleet {
   }
   std::unique_ptr<Host> start(int worker, std::uint64_t seed);
   WireTap tap(int worker);
-  fencing::ProcessorSettings settings_of(int worker, std::uint64_t seed);
+  fencing::ProcessorSettings settings_of(int worker);
   void add_outages(fencing::PartitionTaskOptions& task) const;
   void on_log(int worker, fencing::LogLevel level, const std::string& line);
   void on_event(int worker, const fencing::ProcessorEvent& event);
