@@ -204,10 +204,14 @@ void AsyncProcessor::start_task(const TopicPartition& input) {
   tasks_[input] = task;
   if (stopping_.is_set()) task->stop(false);
   asio::co_spawn(executor_, task->run(),
-                 [this, task](const std::exception_ptr& thrown, const Result<void>& ended) {
+                 [this, task, input](const std::exception_ptr& thrown, const Result<void>& ended) {
                    if (thrown) std::rethrow_exception(thrown);
                    if (!ended) fail(ended.error(), task->stop_cause());
-                   if (task->is_abandoned()) changed_.set();
+                   if (!task->is_abandoned()) return;
+                   const FlushLimits& learned = task->state()->limits;
+                   limits_.insert_or_assign(input, learned);
+                   if (tasks_.contains(input)) tasks_.at(input)->state()->limits = learned;
+                   changed_.set();
                  });
 }
 

@@ -34,6 +34,14 @@ Instant before_stall(const MembershipState& state, Instant time) {
              : time;
 }
 
+// A partition that is handed over rests until all members have heard of the second round. So the
+// heartbeats after an assignment begin early, and their interval doubles.
+Duration heartbeat_interval_of(const MembershipState& state) {
+  const Duration usual = state.options.heartbeat_interval;
+  if (state.options.protocol != GroupProtocol::handover || state.is_eager()) return usual;
+  return std::min(usual, std::max(state.asked_at - state.granted_at, milliseconds(100)));
+}
+
 asio::awaitable<void> leave_if_stalled(MembershipPointer state) {
   state->look_for_stall();
   // A LeaveGroup would wait behind the JoinGroup.
@@ -82,6 +90,7 @@ void MembershipState::grant(const std::string& member_id, std::int32_t generatio
   shown.member_id = member_id;
   newest_generation = generation;
   is_rejoining = false;
+  granted_at = cluster.clock().now();
   for (const TopicPartition& it : assignment) granted[it] = generation;
   update_shown_generation();
 }
@@ -177,7 +186,7 @@ asio::awaitable<void> call_back(MembershipPointer state, PartitionsCallback call
 
 asio::awaitable<void> pause(MembershipPointer state) {
   Clock& clock = state->cluster.clock();
-  Instant end = state->asked_at + state->options.heartbeat_interval;
+  Instant end = state->asked_at + heartbeat_interval_of(*state);
   if (state->backoff) end = state->backoff->next(clock.now());
   for (state->look_for_stall(); clock.now() < end; state->look_for_stall()) {
     if (state->is_stopping || state->is_lost) break;

@@ -41,6 +41,7 @@ struct MembershipState {
   // For each partition, the newest generation whose assignment contained it.
   std::map<TopicPartition, std::int32_t> granted;
   std::int32_t newest_generation = unknown_generation;
+  Instant granted_at{};
   Instant polled_at{};
   Instant asked_at{};              // when the last request to the coordinator began
   Instant confirmed_at{};          // the same, of the last one that kept the session alive

@@ -252,7 +252,7 @@ constexpr SettingKey rows[] = {
      exclusive},
     {"on.data.loss", choice("refuse earliest latest"), "", processor, safety_policy, exclusive},
     {"on.added.partitions", choice("refuse warn"), "", processor, safety_policy, exclusive},
-    {"requires.compaction", boolean, "", processor, safety_policy, exclusive},
+    {"requires.compaction", boolean, "true", processor, safety_policy, exclusive},
     {"threads", number(1, 256), "1", processor,
      "How many partitions are [folded at once](../fencing/REFERENCE.md#threads)", exclusive},
     // TLS.

@@ -54,7 +54,8 @@ ProcessorEvent PartitionReporter::take_failure(EventCause fallback) {
 
 void PartitionReporter::log_warning(const ProcessorEvent& event, const std::string& prefix,
                                     int variant) {
-  if (is_closed_) return;
+  // The limit that an abandoned flush teaches applies if the partition returns.
+  if (is_closed_ && event.cause != EventCause::slow_flush) return;
   row_.status.last_error = to_string(event);
   row_.status.last_cause = event.cause;
   row_.has_new_error = true;

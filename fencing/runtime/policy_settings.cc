@@ -56,7 +56,7 @@ void read_policies(const ProcessorOptions& options, client::SettingReader& reade
   read_policy(reader, "on.added.partitions",
               {{"refuse", AddedPartitions::refuse}, {"warn", AddedPartitions::warn}},
               safety.on_added_partitions);
-  if (reader.is_set("requires.compaction"))
+  if (reader.settings().find("requires.compaction") != nullptr)
     safety.requires_compaction = reader.boolean("requires.compaction");
 }
 

@@ -18,7 +18,8 @@ constexpr const char* placement_advice =
     "different partitioners. For exact results, give all producers one partitioner, copy the input "
     "to a new topic with it, and fold that with a new group.id and snapshot topic, or under a new "
     "name of the topology. If your producers place keys in their own way, or you accept partial "
-    "results, set input.partitioner=any";
+    "results, set input.partitioner=any. If they all use a default that is not named here, set "
+    "input.partitioner to that one";
 
 // Whoever accepts added partitions has accepted keys in two of them. A topology does that with
 // deployment.accept=STAGE/COUNT, and a stage's group is NAME-STAGE.

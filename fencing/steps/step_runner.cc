@@ -25,6 +25,20 @@ InputRecord shown_record(const protocol::Record& record, std::int32_t partition)
   return input;
 }
 
+// A misplaced key dooms its flush. Returns true if earlier steps have to be committed first. Those
+// that give a partition its first keys are not, because they may fit a partitioner by chance.
+template <class Pending>
+bool check_placement(const StepCall& step, KeyPlacement& placement, std::int32_t partition,
+                     std::int32_t partitions, bool had_keys, Pending& pending) {
+  if (step.record == nullptr || step.slot.state || pending.misplaced) return false;
+  std::optional<MisplacedKey> misplaced = placement.check(
+      {.key = step.slot.key, .partition = partition, .offset = step.record->offset}, partitions);
+  if (!misplaced) return false;
+  if (had_keys && pending.steps > 0) return true;
+  pending.misplaced = std::move(misplaced);
+  return false;
+}
+
 }  // namespace
 
 StepRunner::StepRunner(const PartitionTaskOptions& options, PartitionState& state,
@@ -219,9 +233,6 @@ StepResult StepRunner::call_fold(const protocol::Record& record,
           : run(step, call);
   record_time_.offset = -1;
   if (result != StepResult::applied) return result;
-  if (!step.slot.state && !pending_.misplaced)
-    if (auto misplaced = placement_.check(input, gate_.input_partitions()))
-      pending_.misplaced = std::move(misplaced);
   if (options_.time.is_event_time || options_.on_timer) time_.after_record(time_ms);
   ++folded_records_;
   if (input.is_late) ++pending_.late_records;
@@ -237,6 +248,12 @@ StepResult StepRunner::apply(const StepCall& step, NewState state, const StepCon
     return handle_bad(step, EventCause::write_too_large,
                       std::to_string(record_bytes) + " bytes do not fit into one Produce request");
   }
+  if (state) placement_.note_state();
+  if (check_placement(step, placement_, options_.owner.input.partition, gate_.input_partitions(),
+                      state_.had_keys, pending_)) {
+    context.drop_output();
+    return StepResult::needs_flush;
+  }
   if (state_.limits.is_suspect(snapshot_bytes) && state != step.slot.state) {
     if (pending_.steps > 0) {
       context.drop_output();
@@ -246,7 +263,6 @@ StepResult StepRunner::apply(const StepCall& step, NewState state, const StepCon
   }
   if (context.has_output()) pending_.last_source = step.source;
   count(step, snapshot_bytes, false);
-  if (state) placement_.note_state();
   state_.table.put(step.slot, std::move(state), context.timer_ms(), step.source);
   return StepResult::applied;
 }
@@ -283,6 +299,9 @@ StepResult StepRunner::handle_bad(const StepCall& step, EventCause cause,
   const BadRecordPolicy policy = options_.on_bad_record;
   const Refusals::Refusal* refusal = refusal_of(step);
   if (policy == BadRecordPolicy::stop || policy == BadRecordPolicy::pause) return StepResult::bad;
+  if (check_placement(step, placement_, options_.owner.input.partition, gate_.input_partitions(),
+                      state_.had_keys, pending_))
+    return StepResult::needs_flush;
   if (policy == BadRecordPolicy::dead_letter) {
     add_dead_letter(step, bad, refusal != nullptr ? refusal->form : DeadLetterForm::whole);
     event.action = EventAction::dead_lettered;

@@ -144,7 +144,8 @@ TEST_CASE("An empty value is refused for every switch", "[settings]") {
       settings.put("config.providers", "env");
       settings.put("config.providers.env.class", "a.EnvVarConfigProvider");
       settings.put(std::string(key.name()), value);
-      SettingReader reader(settings, ClientRole::session);
+      const bool is_for_sessions = (key.roles & role_bit(ClientRole::session)) != 0;
+      SettingReader reader(settings, is_for_sessions ? ClientRole::session : ClientRole::processor);
       reader.boolean(key.name());
       CHECK_THAT(reader.error().value().text, Catch::EndsWith("true or false, not ''"));
     }

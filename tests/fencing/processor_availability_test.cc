@@ -198,7 +198,8 @@ TEST_CASE("A rolling restart folds no record twice, also from eager members", "[
   world.feed_for(seconds(8));
   for (std::size_t it = 0; it < 3; ++it) {
     world.add();
-    world.feed_for(seconds(7));
+    const Duration pause = world.feed_for(seconds(7), {0, 1, 2, 3});
+    if (before == "handover") CHECK(pause < seconds(1));
     world.instances.at(it)->stop();
     world.feed_for(seconds(4));
   }

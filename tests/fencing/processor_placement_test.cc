@@ -72,6 +72,20 @@ TEST_CASE("An input that grew before the first start gives no partial result",
   CHECK(world.committed_offset("g", "in", 1) <= 0);
 }
 
+TEST_CASE("Everything before a misplaced key is committed, so a reset skips only that record",
+          "[processor][placement]") {
+  PlacementWorld world;
+  world.options.on_bad_record = BadRecordPolicy::skip;
+  const std::string good = PlacementWorld::key_for({java});
+  world.produce_and_process({good + "=1"});
+  world.produce({good + "=2", world.stray + GENERATE("=1", "=!"), good + "=3"});
+  CHECK(mentions(world.process(), "wrong partition at offset 2"));
+  CHECK(world.offset() == 2);
+  world.set_offset(3);
+  CHECK(world.process().empty());
+  CHECK(world.output() == Texts{good + "=1", good + "=2", good + "=3"});
+}
+
 TEST_CASE("A second default partitioner stops the Processor, also after each restart",
           "[processor][placement]") {
   PlacementWorld world;
