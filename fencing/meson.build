@@ -65,6 +65,7 @@ fencing_sources = files(
   'steps/key_placement.cc',
   'steps/output_buffer.cc',
   'steps/refusals.cc',
+  'steps/step_blame.cc',
   'steps/step_context.cc',
   'steps/step_runner.cc',
   'time/partition_time.cc',
