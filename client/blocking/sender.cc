@@ -226,7 +226,10 @@ Failure Sender::commit(Lock& lock, const Meanwhile& meanwhile) {
   if (is_open_ && runtime_.monitor()->current_thread()->has_unfinished_batch)
     note_failure(unfinished_batch());
   Failure failure = need_transaction("commit()");
-  if (!failure && (failure = check_loops())) note_failure(*failure);
+  if (!failure) {
+    failure = check_loops();
+    if (failure) note_failure(*failure);
+  }
   if (!failure) failure = run_in_transaction(lock, flush_and_commit(), true, meanwhile);
   report_commit(failure);
   return failure ? check_epoch(lock, *failure) : failure;

@@ -160,7 +160,7 @@ class TransactionLoop {
     Status status = actor_.call("Consumer::poll of a relay",
                                 actor_.program.time("default.api.timeout.ms") + timeout,
                                 [&] { return consumer_.poll(batch_, timeout); });
-    work_ = {batch_.begin(), batch_.end()};
+    work_ = {batch_.empty() ? nullptr : &batch_[0], batch_.size()};
     for (auto& [id, end] : warming_)
       if (end == unknown_end && !consumer_.committed(id, end)) throw LoopFailure();
     for (const client::ConsumedRecord& it : batch_) {
