@@ -97,9 +97,8 @@ void PartitionTask::abandon() {
   folder_.job().close();
   if (std::exchange(is_counted_, false)) --services_->counters.partitions;
   reporter_.info({EventCause::none,
-                  "given up after " + std::to_string(to_milliseconds(stop_grace)) +
-                      " ms without waiting for the brokers; the next owner continues from the last "
-                      "commit",
+                  "given up after waiting " + std::to_string(to_milliseconds(stop_grace)) +
+                      " ms for the brokers; the next owner continues from the last commit",
                   EventAction::given_up});
   reporter_.close(failure_, stop_cause_.cause);
 }
