@@ -63,6 +63,7 @@ fencing_sources = files(
   'state/state_table.cc',
   'steps/bad_steps.cc',
   'steps/key_placement.cc',
+  'steps/ruled_out_partitioners.cc',
   'steps/output_buffer.cc',
   'steps/refusals.cc',
   'steps/step_blame.cc',

@@ -107,7 +107,7 @@ std::string to_offset_metadata(const TopicIds& ids, const CommittedState& state)
                            std::to_string(state.flush_number) + ":" +
                            std::to_string(state.input_partitions);
   const DeploymentStamp& stamp = state.deployment;
-  std::string flags;
+  std::string flags = state.ruled_out == 0 ? "" : ":" + std::to_string(state.ruled_out);
   for (const bool it :
        {state.is_count_accepted, state.is_kept_exact, state.is_emptied, state.is_unused,
         state.has_position_record && digest.keys == 0, stamp.is_recorded})
@@ -135,7 +135,7 @@ std::optional<CommittedState> parse_committed_state(std::string_view metadata) {
   const auto partitions = parse_number<std::int32_t>(fields[6]);
   if (!keys || !checksum || !flush_number || *flush_number == INT64_MAX || !partitions)
     return std::nullopt;
-  fields.resize(20);
+  fields.resize(21);
   StateDigest digest{*keys, *checksum};
   // Up to release 0.6.0, the digest includes the position record. Before 0.5.0, no flag says so.
   const StateDigest record = with_position_record({});
@@ -155,7 +155,8 @@ std::optional<CommittedState> parse_committed_state(std::string_view metadata) {
       fields[16] == "1",
       fields[17] == "1",
       fields[18] == "1",
-      fields[19] == "1"};
+      fields[19] == "1",
+      parse_number<unsigned>(fields[20]).value_or(0)};
 }
 
 std::string PositionCopy::text() const {

@@ -120,12 +120,14 @@ struct CommittedState {
   bool is_kept_exact = false;  // in a copy: its owner writes a new one whenever it commits more
   // on_added_partitions=warn has accepted this input, beside keys for another partition count.
   bool is_count_accepted = false;
+  unsigned ruled_out = 0;  // a bit for each of default_partitioners that did not place the input
   bool operator==(const CommittedState&) const = default;
 };
 
 // "fencepost:INPUT_ID:SNAPSHOTS_ID:KEYS:CHECKSUM:FLUSH:INPUT_PARTITIONS", and ":TIME" if it has
 // one. If any further field is set, ":TIME:FORMAT:ADOPTION:NUMBER:OLDEST:SHAPE:AWAITED" follows,
-// and then ":RECORDED:POSITION_RECORD:UNUSED:EMPTIED:EXACT:ACCEPTED", up to the last that is 1.
+// and then ":RECORDED:POSITION_RECORD:UNUSED:EMPTIED:EXACT:ACCEPTED:RULED_OUT", up to the last
+// that is not 0.
 std::string to_offset_metadata(const TopicIds& ids, const CommittedState& state);
 // Nothing for the metadata of an earlier release or of another program.
 std::optional<CommittedState> parse_committed_state(std::string_view metadata);

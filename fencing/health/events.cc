@@ -52,7 +52,8 @@ std::string describe_cause(const ProcessorEvent& event) {
     case EventCause::write_too_large:
       return "a write is too large" + describe_bad_step(event);
     case EventCause::misplaced_key:
-      return "a new key is in the wrong partition" + describe_bad_step(event);
+      return event.offset < 0 ? event.detail
+                              : "a new key is in the wrong partition" + describe_bad_step(event);
     default:
       return event.detail;
   }

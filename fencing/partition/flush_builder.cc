@@ -88,6 +88,7 @@ CommittedState FlushBuilder::add_state(Checkpoint& checkpoint, ByteArena& arena,
       .is_unused = state_.is_unused && !steps_.has_call(),
       .is_emptied = !has_keys && (state_.had_keys || !records.empty()),
       .is_count_accepted = services_.topics.is_count_accepted(),
+      .ruled_out = services_.ruled_out.to_commit(),
   };
   std::string copy;
   if (need != CopyNeed::none) {
@@ -115,6 +116,7 @@ CommittedState FlushBuilder::add_state(Checkpoint& checkpoint, ByteArena& arena,
 std::string FlushBuilder::copy_of(InputPosition position, CommittedState committed) const {
   committed.deployment = {};
   committed.awaited_ms = 0;
+  committed.ruled_out = 0;
   committed.has_position_record = false;
   committed.is_kept_exact = options_.owner.safety.on_missing_offset == OffsetReset::earliest;
   return PositionCopy{position.offset, position.leader_epoch,

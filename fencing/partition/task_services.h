@@ -29,7 +29,8 @@ struct TaskServices : ReportServices {
         cluster(used_cluster),
         fetcher(executor, used_cluster, fetcher_options(options)),
         refetcher(executor, used_cluster, fetcher_options(options)),
-        topics(executor, used_cluster, refetcher, options),
+        ruled_out(options),
+        topics(executor, used_cluster, refetcher, options, ruled_out),
         downstream(used_cluster, fetcher, options),
         deployment(used_cluster, fetcher, options),
         retention(used_cluster, options),
@@ -59,6 +60,7 @@ struct TaskServices : ReportServices {
   client::ClusterClient& cluster;
   client::Fetcher fetcher;
   client::Fetcher refetcher;  // for waiting records that were left in the log, and the CountSearch
+  RuledOutPartitioners ruled_out;
   TopicWatch topics;
   DownstreamWatch downstream;
   DeploymentWatch deployment;
@@ -66,7 +68,6 @@ struct TaskServices : ReportServices {
   ProcessorCounters& counters;
   std::shared_ptr<Workers> workers;
   MemoryBudget memory;
-  RuledOutPartitioners ruled_out;
   Instant had_memory_at{};           // when it was last seen not to be short
   std::set<std::int32_t> abandoned;  // partitions whose abandoned task has not ended yet
   std::function<bool()> is_confirmed = [] { return true; };  // as a member, by the coordinator

@@ -45,8 +45,10 @@ client::Task<protocol::ErrorCode> count_output_partitions(client::ClusterClient&
 }  // namespace
 
 TopicWatch::TopicWatch(const asio::any_io_executor& executor, client::ClusterClient& cluster,
-                       client::Fetcher& fetcher, const PartitionTaskOptions& options)
+                       client::Fetcher& fetcher, const PartitionTaskOptions& options,
+                       RuledOutPartitioners& ruled_out)
     : cluster_(cluster),
+      ruled_out_(ruled_out),
       group_id_(options.owner.group_id),
       input_(options.owner.input.topic),
       snapshots_(options.owner.snapshots.topic),
@@ -152,6 +154,11 @@ client::Task<PartitionCounts> TopicWatch::look_up() {
     Result<void> fits;
     if (is_replaced || !is_in_topology_) fits = co_await check_count(id, *counts, *progress);
     if (!fits) co_return fits.error();
+    compare_partitioners(*progress);
+  } else if (ruled_out_.has_unseen()) {
+    const Result<GroupProgress> progress =
+        co_await fetch_group_progress(cluster_, group_id_, input_);
+    if (progress) compare_partitioners(*progress);
   }
   if (before > 0 && counts->input > before) {
     const Result<void> handled = co_await handle_growth(*counts, before);
@@ -162,6 +169,14 @@ client::Task<PartitionCounts> TopicWatch::look_up() {
   input_partitions_ = std::max(before, counts->input);
   if (!expiry_ms_) co_await read_expiry();
   co_return counts;
+}
+
+void TopicWatch::compare_partitioners(const GroupProgress& progress) {
+  std::vector<unsigned> committed;
+  committed.reserve(progress.partitions.size());
+  for (const GroupProgress::Partition& it : progress.partitions)
+    committed.push_back(it.state ? it.state->ruled_out : 0);
+  if (!refusal_) refusal_ = ruled_out_.merge(committed);
 }
 
 client::Task<void> TopicWatch::check_count(const Uuid& input_id, PartitionCounts counts,

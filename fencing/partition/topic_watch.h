@@ -8,6 +8,7 @@
 
 #include "client/network/event.h"
 #include "fencing/partition/count_search.h"
+#include "fencing/steps/ruled_out_partitioners.h"
 #include "fencing/task_options.h"
 #include "fencing/topic_check.h"
 
@@ -21,7 +22,8 @@ class TopicWatch {
 
   // `fetcher` must not be the one that recovers the snapshots.
   TopicWatch(const asio::any_io_executor& executor, client::ClusterClient& cluster,
-             client::Fetcher& fetcher, const PartitionTaskOptions& options);
+             client::Fetcher& fetcher, const PartitionTaskOptions& options,
+             RuledOutPartitioners& ruled_out);
 
   // For a stage of a Topology. The lookups accept the partition count that its start has checked.
   // They also grow the snapshot topic of a first stage that has no state.
@@ -63,8 +65,8 @@ class TopicWatch {
   client::Task<void> confirm_partitions(std::string transactional_id, Instant folded_at);
   // The group's offsets do not show state whose flush is still to commit.
   void note_state() { has_state_ = true; }
-  // Set when the policy refuses partitions that were added to the input, or a topic between stages
-  // is unfit.
+  // Set when the policy refuses partitions that were added to the input, a topic between stages is
+  // unfit, or no one partitioner has placed the keys of all instances.
   [[nodiscard]] const std::optional<ProcessorEvent>& refusal() const { return refusal_; }
   // How often an idle partition commits, so that its offset and its transactional id do not expire.
   [[nodiscard]] Duration keep_alive_interval() const;
@@ -98,9 +100,11 @@ class TopicWatch {
   client::Task<void> check_count(const Uuid& input_id, PartitionCounts counts,
                                  const GroupProgress& progress);
   client::Task<void> handle_growth(PartitionCounts& counts, std::int32_t before);
+  void compare_partitioners(const GroupProgress& progress);
   asio::awaitable<void> read_expiry();
 
   client::ClusterClient& cluster_;
+  RuledOutPartitioners& ruled_out_;
   std::string group_id_;
   bool has_state_ = false;
   std::string input_;

@@ -150,7 +150,7 @@ struct TestDriver::Partition {
   PartitionState state{Duration()};
   ProcessorCounters counters;
   MemoryBudget memory;
-  RuledOutPartitioners ruled_out;
+  RuledOutPartitioners ruled_out{options};
   std::int64_t wall_ms = 0;
   std::int64_t last_read_ms = 0;
   StepRunner steps{

@@ -2,25 +2,14 @@
 // partitioner has placed all keys, so each key without state is checked for that.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
-#include <map>
-#include <mutex>
 #include <optional>
 #include <string>
 
 #include "fencing/state/partition_state.h"
-#include "fencing/task_options.h"
+#include "fencing/steps/ruled_out_partitioners.h"
 
 namespace fencepost::fencing {
-
-// Those of options.input_partitioners that would have put some key elsewhere, with one bit for
-// each. All partitions of an instance share it.
-struct RuledOutPartitioners {
-  std::atomic<unsigned> bits = 0;
-  std::mutex mutex;                           // for changes
-  std::map<unsigned, std::string> witnesses;  // by bit: "key 'a' in partition 2"
-};
 
 struct MisplacedKey {
   ProcessorEvent event;
@@ -47,10 +36,10 @@ class KeyPlacement {
 
  private:
   std::optional<MisplacedKey> narrow(std::string_view key, std::int64_t offset);
-  // Adds the partitioners that put the key elsewhere.
-  [[nodiscard]] unsigned rule_out(unsigned ruled_out, std::string_view key) const;
-  // Shares what the key rules out. The caller holds the mutex.
-  void note_witness(std::string_view key);
+  // The partitioners that put the key elsewhere, without trying the `known` ones.
+  [[nodiscard]] unsigned rule_out(unsigned known, std::string_view key) const;
+  // Shares what the key rules out. False if that is every partitioner that was left.
+  bool admit(std::string_view key);
   [[nodiscard]] unsigned all() const { return (1U << options_.input_partitioners.size()) - 1; }
   [[nodiscard]] std::string describe(std::string_view key) const;
 

@@ -30,12 +30,12 @@ struct PlacementWorld : ProcessorWorld {
       produce({key + "=1"}, "in", client::partition_by(partitioner, key, partitions).value());
     }
   }
-  // A key that exactly these of the default partitioners put in partition 0.
-  static std::string key_for(const std::vector<Partitioner>& chosen) {
+  // A key that exactly these of the default partitioners put in that partition.
+  static std::string key_for(const std::vector<Partitioner>& chosen, int partition = 0) {
     for (int number = 0;; ++number) {
       std::string key = "x" + std::to_string(number);
       const auto agrees = [&](Partitioner partitioner) {
-        return (client::partition_by(partitioner, key, 4) == 0) ==
+        return (client::partition_by(partitioner, key, 4) == partition) ==
                std::ranges::contains(chosen, partitioner);
       };
       if (agrees(java) && agrees(librdkafka) && agrees(sarama)) return key;
@@ -82,10 +82,37 @@ TEST_CASE("One key that two partitioners have placed stops the Processor",
     world.produce({key + "=1"}, "in", client::partition_by(librdkafka, key, 4).value());
   };
   world.produce({key + "=1"});
-  if (GENERATE(false, true)) CHECK(world.process().empty());
+  const bool is_restarted = GENERATE(false, true);
+  if (is_restarted) CHECK(world.process().empty());
   produce_again();
-  CHECK(mentions(world.process(), "fits it, but not the earlier key '" + key + "' in partition"));
+  CHECK(mentions(world.process(),
+                 is_restarted ? "fits it, but not the earlier keys of the instance"
+                              : "fits it, but not the earlier key '" + key + "' in partition"));
   CHECK(world.output().size() <= 1);
+}
+
+TEST_CASE("Two instances that each see one key notice that their partitioners differ",
+          "[processor][placement]") {
+  PlacementWorld world;
+  world.start();
+  simulation::HostedProcessor second(*world.world, world.resolved(), simulation::WireTap(), {});
+  world.wait(10);
+  // Whichever way the partitions are assigned, some pair of them has two owners.
+  const int other = GENERATE(1, 2, 3);
+  const Partitioner partitioner = GENERATE(java, librdkafka);
+  world.produce({PlacementWorld::key_for({java}) + "=1"});
+  world.produce({PlacementWorld::key_for({partitioner}, other) + "=1"}, "in", other);
+  world.wait(70);
+  const bool has_stopped = world.host->result() || second.result();
+  CHECK(has_stopped == (partitioner != java));
+  second.stop();
+  const std::string first_error = world.stop();
+  const Result<void>& ended = second.result().value();
+  const std::string errors = first_error + (ended ? "" : ended.error().text);
+  CHECK(errors.contains("set input.partitioner=any") == has_stopped);
+  CHECK(world.process().empty() != has_stopped);
+  world.options.settings.emplace_back("input.partitioner=any");
+  CHECK(world.process().empty());
 }
 
 TEST_CASE("Everything before a misplaced key is committed, so a reset skips only that record",
