@@ -167,9 +167,9 @@ TEST_CASE("a request that is named behind another fault stays as it is", "[check
 
 TEST_CASE("each instance gets its own port, unless a dependency has that name", "[check]") {
   const Deployment deployment{.folder = "/run", .ports = {7, 8}};
-  CHECK(deployment.program_launch({{"{port}"}}, {}, 1).command.at(0) == "8");
+  CHECK(filled_in("{port}", deployment.placeholders({}, 1)) == "8");
   CHECK(deployment.shell_launch("setup", "post {port}").command.back() == "post 7");
-  CHECK(deployment.program_launch({{"{port}"}}, {{"port", {"h", 1}}}).command.at(0) == "h:1");
+  CHECK(filled_in("{port}", deployment.placeholders({{"port", {"h", 1}}}, 0)) == "h:1");
 }
 
 TEST_CASE("an exchange gets only the errors that it can have", "[check]") {
@@ -212,9 +212,11 @@ TEST_CASE("a quick check of a sink without a dependency kills it many times", "[
 
 TEST_CASE("the program gets the proxy's address, and a command the server's", "[check]") {
   const Deployment deployment{"/run", {2, 3}, {}, {{"my-db", {"db.test", 5432}}}};
-  const tools::Launch program = deployment.program_launch(
-      {{"{{my-db}}/{run}", "{my-db.port} ${my-db} {other}"}}, {{"my-db", {"127.0.0.1", 7}}});
-  CHECK(join(program.command, " ") == "{127.0.0.1:7}/fencepost_2 7 ${my-db} {other}");
+  const Placeholders values = deployment.placeholders({{"my-db", {"127.0.0.1", 7}}}, 0);
+  CHECK(filled_in("{{my-db}}/{run} {my-db.port} ${my-db} {other}", values) ==
+        "{127.0.0.1:7}/fencepost_2 7 ${my-db} {other}");
+  tools::Launch program;
+  add_variables(program, values);
   CHECK(program.environment.at("FENCEPOST_MY_DB_HOST") == "127.0.0.1");
   const tools::Launch setup = deployment.shell_launch("setup", "psql -h {my-db.host}");
   CHECK(setup.command.back() == "psql -h db.test");

@@ -5,6 +5,7 @@
 #include "protocol/base/text.h"
 #include "tools/check/judge/deliveries.h"
 #include "tools/check/judge/fields.h"
+#include "tools/check/judge/headers.h"
 #include "tools/check/judge/learning.h"
 #include "tools/check/judge/warnings.h"
 #include "tools/check/program/log_excerpt.h"
@@ -47,7 +48,7 @@ std::string learned(std::string_view first, std::string_view second,
                     Comparison requested = Comparison::automatic) {
   const Output output{{"out", log_of(second)}};
   const Result<Lesson> lesson =
-      learn(log_of("a=11 a=12 | b=13"), {{"out", log_of(first)}}, output, requested);
+      learn(log_of("a=11 a=12 | b=13"), {{"out", log_of(first)}}, output, {requested});
   if (!lesson) return lesson.error().text;
   const auto index = static_cast<std::size_t>(lesson->expectation.comparisons.at("out"));
   return std::string(comparison_names.at(index)) + ":" +
@@ -69,7 +70,7 @@ Findings changed(const std::vector<std::string>& expected, const std::vector<std
 std::string advice_on(const std::vector<std::string>& first,
                       const std::vector<std::string>& second) {
   return learn(log_of("a=11"), {{observed_topic, rows_of(first)}},
-               {{observed_topic, rows_of(second)}}, Comparison::automatic)
+               {{observed_topic, rows_of(second)}}, {})
       .error()
       .text;
 }
@@ -117,7 +118,43 @@ TEST_CASE("a wrong value is neither a loss nor a duplicate", "[check]") {
   CHECK(summary_of(restated("a=1 a=2 a=3", "a=1 a=1 a=2")) == "2 records with a wrong value");
   const Findings enriched = restated("a=10001,EUR", "a=10001,null", Comparison::at_least_once);
   CHECK(summary_of(enriched) == "1 record with a wrong value");
-  CHECK_FALSE(is_irreparable(enriched.at(0)));
+  CHECK(is_irreparable(enriched.at(0)));
+  CHECK_FALSE(is_irreparable(restated("a=10001,EUR", "a=10001,null", Comparison::no_loss).at(0)));
+}
+
+TEST_CASE("at least once allows a repeat, and nothing else", "[check]") {
+  const char* inflated = "a=1 b=2 a=3 a=3 a=4 a=5";
+  CHECK(judged(Comparison::at_least_once, inflated) == "2 records not in the fault-free output");
+  CHECK(judged(Comparison::no_loss, inflated).empty());
+  CHECK(judged(Comparison::no_loss, "a=1 a=3 a=4") == "1 record lost");
+  const Surplus surplus =
+      accepted_surplus({{{"out", log_of("a=1 b=2 a=3")}}, {{"out", Comparison::no_loss}}},
+                       {{"out", log_of(inflated)}})
+          .at("out");
+  CHECK(surplus.repeats == 1);
+  CHECK(surplus.new_values == 2);
+}
+
+TEST_CASE("only the headers on which the fault-free runs agree are compared", "[check]") {
+  const auto run = [](const char* records, const Nullable& type, const char* trace) {
+    RecordList log = log_of(records);
+    for (TopicRecord& it : log) it.headers = {{"trace", to_optional_bytes(trace)}};
+    if (type) log.back().headers.push_back({"type", to_optional_bytes(type)});
+    return Output{{"out", log}};
+  };
+  const auto comparison =
+      GENERATE(Comparison::exact, Comparison::at_least_once, Comparison::last_value);
+  const Expectation expected =
+      learn({}, run("a=1 a=2", "paid", "x"), run("a=1 a=2", "paid", "y"), {comparison})
+          ->expectation;
+  CHECK(expected.headers.at("out") == std::set<std::string>{"type"});
+  CHECK(compare_headers(expected, run("a=1 a=2", "paid", "z")).empty());
+  CHECK(compare_headers(expected, run("a=1 a=2", "open", "z")).at(0).detail ==
+        "header type is open, expected paid");
+  CHECK(summary_of(compare_headers(expected, run("a=1 a=2", std::nullopt, "z"))) ==
+        "1 record with a wrong header");
+  CHECK(compare_headers(expected, run("a=1 a=2 a=2", "paid", "z")).empty() ==
+        (comparison == Comparison::last_value));
 }
 
 TEST_CASE("real losses and duplicates are not called wrong values", "[check]") {
@@ -326,7 +363,7 @@ TEST_CASE("runs that differ get the name of the field and the option for it", "[
 
 TEST_CASE("a copy keeps the order of a key within each input partition", "[check]") {
   Expectation expected;
-  expect_copies(log_of("a=1 a=2 b=3 | b=4"), {"out"}, expected);
+  expect_copies(log_of("a=1 a=2 b=3 | b=4"), "out", expected);
   const auto judge = [&](std::string_view actual) {
     return summary_of(compare(expected, {{"out", log_of(actual)}}, false));
   };

@@ -19,3 +19,5 @@ test('check_programs', find_program('programs.py'), args: [fencepost, program_ca
   priority: 1, suite: 'campaigns')
 test('check_production', find_program('production.py'), args: fencepost, timeout: 600,
   suite: 'campaigns')
+test('check_comparisons', find_program('comparisons.py'), args: fencepost, timeout: 600,
+  suite: 'campaigns')

@@ -174,17 +174,74 @@ Result<void> parse_durations(const Arguments& arguments, Options& options) {
   return {};
 }
 
-Result<void> require_fitting_kind(const Options& options) {
-  if (options.comparison == Comparison::copy && !options.normalize_command.empty())
+// The topics of --output, and the rows of --observe.
+std::vector<std::string> output_names(const Options& options) {
+  std::vector<std::string> names = options.outputs;
+  if (!options.observe_command.empty()) names.emplace_back(observed_topic);
+  return names;
+}
+
+Result<Comparisons> parse_comparisons(const std::vector<std::string>& texts,
+                                      const Options& options) {
+  Comparisons comparisons;
+  std::set<std::string> named;
+  for (const std::string& text : texts) {
+    const std::size_t sign = text.find('=');
+    const bool is_usual = sign == std::string::npos;
+    const std::string output = is_usual ? "" : text.substr(0, sign);
+    const auto* name = std::ranges::find(comparison_names, is_usual ? text : text.substr(sign + 1));
+    if (name == comparison_names.end())
+      return invalid_argument("--compare must be one of " + join(comparison_names, ", ") +
+                              ", or TOPIC= and one of those");
+    if (!is_usual && !std::ranges::contains(output_names(options), output))
+      return invalid_argument(
+          fmt::format("--compare {}: the outputs are {}", text, join(output_names(options), ", ")));
+    if (!named.insert(output).second)
+      return invalid_argument("--compare " + text +
+                              ": an earlier --compare is for the same output");
+    (is_usual ? comparisons.usual : comparisons.by_output[output]) =
+        static_cast<Comparison>(name - comparison_names.begin());
+  }
+  return comparisons;
+}
+
+Result<void> load_templates(const std::vector<std::string>& paths, Options& options) {
+  for (const std::string& path : paths) {
+    Result<std::string> text = client::read_setting_file(path, "--template");
+    if (!text) return text.error();
+    if (!options.templates.emplace(std::filesystem::path(path).filename(), std::move(*text)).second)
+      return invalid_argument("--template " + path + ": an earlier one has the same file name");
+  }
+  return {};
+}
+
+Result<void> require_fitting_comparisons(const Options& options) {
+  const Comparisons& wanted = options.comparisons;
+  const bool has_copy =
+      wanted.usual == Comparison::copy || options.has_comparison(Comparison::copy);
+  if (has_copy && !options.normalize_command.empty())
     return invalid_argument("--normalize cannot be used with --compare copy");
+  if (has_copy && (options.is_source() || options.outputs.empty()))
+    return invalid_argument("--compare copy needs --input and --output");
+  if (options.is_ordered && std::ranges::none_of(output_names(options), [&](const auto& it) {
+        return allows_repeats(wanted.of(it));
+      }))
+    return invalid_argument("--ordered needs --compare at-least-once");
+  for (const std::string& topic : options.ignored_keys) {
+    if (!options.is_output(topic))
+      return invalid_argument("--ignore-key " + topic + ": name a topic of --output");
+    if (wanted.of(topic) == Comparison::last_value)
+      return invalid_argument("--ignore-key " + topic + ": --compare last-value needs the keys");
+  }
+  return {};
+}
+
+Result<void> require_fitting_kind(const Options& options) {
   if (options.outputs.empty() && options.observe_command.empty() && options.verify_command.empty())
     return invalid_argument("--output is required, or for a sink --observe or --verify");
   if (options.is_source() && options.outputs.empty())
     return invalid_argument("--input is required, or for a source --output");
-  if (options.comparison == Comparison::copy && (options.is_source() || options.outputs.empty()))
-    return invalid_argument("--compare copy needs --input and --output");
-  if (options.is_ordered && options.comparison != Comparison::at_least_once)
-    return invalid_argument("--ordered needs --compare at-least-once");
+  if (Result<void> fitting = require_fitting_comparisons(options); !fitting) return fitting;
   if (!options.is_source()) return {};
   if (!options.dead_letters.empty()) return invalid_argument("--dead-letter needs --input");
   if (!options.records_file.empty()) return invalid_argument("--records needs --input");
@@ -238,10 +295,11 @@ Result<Options> parse_options(const Arguments& arguments) {
       if (const Result<void> valid = check_trial_name(name, options); !valid)
         return option_error(option, name, valid.error());
     }
-  const auto* comparison = std::ranges::find(comparison_names, arguments.comparison);
-  if (comparison == comparison_names.end())
-    return invalid_argument("--compare must be one of " + join(comparison_names, ", "));
-  options.comparison = static_cast<Comparison>(comparison - comparison_names.begin());
+  Result<Comparisons> comparisons = parse_comparisons(arguments.comparisons, options);
+  if (!comparisons) return comparisons.error();
+  options.comparisons = std::move(*comparisons);
+  if (const Result<void> loaded = load_templates(arguments.templates, options); !loaded)
+    return loaded.error();
   if (const Result<void> fitting = require_fitting_kind(options); !fitting) return fitting.error();
   return options;
 }

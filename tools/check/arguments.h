@@ -19,7 +19,8 @@ struct Arguments {
   std::vector<std::string> configuration;
   std::vector<std::string> users;
   std::vector<std::string> dependencies;
-  std::string comparison = "auto";
+  std::vector<std::string> comparisons;
+  std::vector<std::string> templates;
   std::string timeout = "60s";
   std::string settle = "2s";
   std::optional<std::string> hold;

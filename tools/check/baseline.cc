@@ -7,6 +7,7 @@
 #include "tools/check/judge/deliveries.h"
 #include "tools/check/judge/fields.h"
 #include "tools/check/judge/learning.h"
+#include "tools/check/trial/normalization.h"
 
 namespace fencepost::check {
 
@@ -57,7 +58,7 @@ std::string missing_output(const Options& options, Baseline& baseline) {
     else if (topic != observed_topic && records.empty())
       missing.push_back("the program committed nothing to topic " + topic);
   if (missing.empty() || missing.size() < output.size() ||
-      (options.comparison == Comparison::copy && profile.commits_all_offsets)) {
+      (options.has_comparison(Comparison::copy) && profile.commits_all_offsets)) {
     baseline.notes = missing;
     return "";
   }
@@ -100,33 +101,32 @@ std::string constant_state(const Options& options, const Inputs& inputs,
 
 Result<void> learn_expectations(const Options& options, const Inputs& inputs,
                                 const std::vector<SavedRun>& runs, Baseline& baseline) {
-  const auto records_of = [&](const Input& input) {
-    return without_fields(committed_records(input), options.ignored_fields);
-  };
   Knowledge& known = baseline.known;
-  const bool is_copy = options.comparison == Comparison::copy;
-  Output learnable = known.normal.output;
-  if (is_copy) std::erase_if(learnable, [](const auto& it) { return it.first != observed_topic; });
+  const RecordList input = committed_records(inputs.normal);
   const Result<Lesson> lesson =
-      learn(records_of(inputs.normal), learnable, runs[1].run.compared, options.comparison);
+      learn(without_fields(input, options.ignored_fields), known.normal.output,
+            runs[1].run.compared, options.comparisons);
   if (!lesson) return lesson.error();
   std::ranges::copy(lesson->notes, std::back_inserter(baseline.notes));
   known.normal = lesson->expectation;
-  known.burst = {runs.back().run.compared, known.normal.comparisons, runs.back().run.topics};
+  known.burst = {runs.back().run.compared, known.normal.comparisons, runs.back().run.topics,
+                 known.normal.headers};
+  for (const std::string& topic : options.outputs)
+    if (options.comparisons.of(topic) == Comparison::copy) {
+      expect_copies(without_ignored(input, topic, options), topic, known.normal);
+      expect_copies(without_ignored(committed_records(inputs.burst), topic, options), topic,
+                    known.burst);
+    }
   known.normal.topics = runs[known.profile.starts_at_log_end ? 1 : 0].run.topics;
-  const RecordList input = committed_records(inputs.normal);
   const DeliveryJudge deliveries(options, input, known.normal);
   known.profile.may_overwrite = deliveries.has_overwrites() || deliveries.needs_snapshot();
   baseline.dead_letters = deliveries.count_dead_letters(known.normal.topics);
-  if (options.is_ordered && learnable.contains(observed_topic) &&
-      !deliveries.can_trace(learnable.at(observed_topic)))
+  if (options.is_ordered && !options.observe_command.empty() &&
+      allows_repeats(options.comparisons.of(observed_topic)) &&
+      !deliveries.can_trace(known.normal.output.at(observed_topic)))
     return invalid_argument(
         "--ordered cannot tell the input record of each line that --observe prints; let each line "
         "have its record's value or id");
-  if (is_copy) {
-    expect_copies(records_of(inputs.normal), options.outputs, known.normal);
-    expect_copies(records_of(inputs.burst), options.outputs, known.burst);
-  }
   return {};
 }
 
@@ -137,7 +137,7 @@ Findings findings_in(const Run& run, std::size_t index, const Options& options,
   Findings findings = DeliveryJudge(options, input, index < 2 ? known.normal : known.burst)
                           .judge(run.compared, run.topics, false);
   // One complete run cannot tell a wrong value from one that depends on the time.
-  if (index == 0 && known.profile.starts_at_log_end && options.comparison != Comparison::copy &&
+  if (index == 0 && known.profile.starts_at_log_end && !options.has_comparison(Comparison::copy) &&
       std::ranges::count(findings, Harm::lost, &Finding::harm) < std::ssize(findings))
     return skipped_input(inputs.normal.front().records, known.profile);
   return findings;

@@ -208,6 +208,7 @@ class Checker {
     result_.burst_records = options_.is_source() ? 0 : inputs_.burst.at(1).records.size();
     result_.expectation = known_.normal;
     result_.is_ordered = options_.is_ordered;
+    result_.ignored_keys = options_.ignored_keys;
     result_.hides_aborted_input =
         known_.profile.reads_uncommitted || known_.profile.may_overwrite ||
         (!options_.records_file.empty() && !options_.verify_command.empty());

@@ -15,15 +15,31 @@
 
 namespace fencepost::check {
 
-enum class Comparison { automatic, exact, any_order, last_value, at_least_once, copy };
-constexpr std::array<std::string_view, 6> comparison_names{
-    "auto", "exact", "any-order", "last-value", "at-least-once", "copy"};
+enum class Comparison { automatic, exact, any_order, last_value, at_least_once, no_loss, copy };
+constexpr std::array<std::string_view, 7> comparison_names{
+    "auto", "exact", "any-order", "last-value", "at-least-once", "no-loss", "copy"};
+
+constexpr bool allows_repeats(Comparison it) {
+  return it == Comparison::at_least_once || it == Comparison::no_loss;
+}
+
+// What --compare asks for.
+struct Comparisons {
+  Comparison usual = Comparison::automatic;
+  std::map<std::string, Comparison> by_output = {};
+
+  [[nodiscard]] Comparison of(const std::string& output) const {
+    const auto found = by_output.find(output);
+    return found == by_output.end() ? usual : found->second;
+  }
+};
 
 // By the name of a dependency: a database or service that the program reaches over TCP.
 using Addresses = std::map<std::string, client::Address>;
 
 struct Options {
   std::vector<std::string> command;
+  std::map<std::string, std::string> templates;  // the text of each file, by its name in {dir}
   std::vector<minibroker::TopicSettings> inputs;
   std::vector<std::string> outputs;
   std::vector<std::string> dead_letters;
@@ -36,9 +52,11 @@ struct Options {
   bool has_plain_input = false;  // without markers and aborted records
   Addresses dependencies;
 
-  Comparison comparison = Comparison::automatic;
-  bool is_ordered = false;  // with at_least_once: first deliveries keep the order of their key
-  std::vector<std::string> ignored_fields;  // dotted paths or glob patterns
+  Comparisons comparisons;
+  bool is_ordered = false;  // where records may repeat, first deliveries keep their key's order
+  std::vector<std::string> ignored_fields;   // dotted paths or glob patterns
+  std::vector<std::string> ignored_keys;     // the outputs that have them
+  std::vector<std::string> ignored_headers;  // names or glob patterns
   std::string normalize_command;
   std::string verify_command;
   std::string setup_command;
@@ -64,6 +82,7 @@ struct Options {
 
   std::filesystem::path logs;
   std::vector<std::string> replay_prefix;  // the command line without trial selection and program
+  bool is_command_in_file = false;         // of --options
 
   // A source reads no topic; its work comes from outside Kafka.
   [[nodiscard]] bool is_source() const { return inputs.empty(); }
@@ -76,6 +95,13 @@ struct Options {
   }
   [[nodiscard]] bool is_output(const std::string& topic) const {
     return std::ranges::count(outputs, topic) > 0;
+  }
+  [[nodiscard]] bool has_comparison(Comparison comparison) const {
+    return std::ranges::any_of(
+        outputs, [&](const std::string& it) { return comparisons.of(it) == comparison; });
+  }
+  [[nodiscard]] bool ignores_key(const std::string& topic) const {
+    return std::ranges::contains(ignored_keys, topic);
   }
   [[nodiscard]] bool is_dead_letter(const std::string& topic) const {
     return std::ranges::count(dead_letters, topic) > 0;

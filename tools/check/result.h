@@ -20,6 +20,7 @@ struct TrialResult {
   Reach reach = {};
   Profile profile = {};  // of this trial
   std::vector<RecurringExchange> revealed_exchanges = {};
+  Surpluses surplus = {};
   std::size_t dead_letters = 0;
   std::string warning = {};       // about what disturbed an attempt
   std::string early_commit = {};  // "in-0@17", if a commit past that record led to a kill
@@ -48,8 +49,9 @@ struct CheckResult {
   std::size_t input_count = 0;
   std::optional<std::size_t> dead_letters;  // without faults; none without --dead-letter
   bool is_ordered = false;
-  bool hides_aborted_input = false;  // right output does not show that the program dropped it
-  std::vector<TrialResult> trials;   // the smallest faults first
+  std::vector<std::string> ignored_keys;  // as in Options
+  bool hides_aborted_input = false;       // right output does not show that the program dropped it
+  std::vector<TrialResult> trials;        // the smallest faults first
   // The trials of a full check that were left out, by the option that did it.
   std::map<std::string, std::vector<Faults>> unselected;
   std::size_t burst_records = 0;

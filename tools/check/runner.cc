@@ -159,12 +159,14 @@ Run run_judged(RunSetup& setup, const Faults& faults, const Expectation& expecte
   const RecordList input = committed_records(setup.input);
   const DeliveryJudge deliveries(setup.options, input, expected);
   setup.has_unknown_keys = deliveries.needs_snapshot();
+  Output judged;
   Judge judge{[&](const Ledger& ledger, const Profile& seen) -> Result<Findings> {
     const Output output = ledger.output();
     if (!setup.options.verify_command.empty()) return verify(setup, output);
-    const Result<Output> compared = normalize(setup, output);
+    Result<Output> compared = normalize(setup, output);
     if (!compared) return compared.error();
-    return deliveries.judge(*compared, ledger.topics(),
+    judged = std::move(*compared);
+    return deliveries.judge(judged, ledger.topics(),
                             is_surplus_aborted(setup.options, setup.input, faults, output, seen));
   }};
   const bool has_aborted_copies = has_trait(faults, Trait::writes_aborted_input) &&
@@ -179,6 +181,7 @@ Run run_judged(RunSetup& setup, const Faults& faults, const Expectation& expecte
       return compared ? deliveries.first_to_hide(fed, *compared, ledger.topics()) : std::nullopt;
     };
   Run run = run_trial(setup, faults, judge);
+  run.surplus = accepted_surplus(expected, judged);
   if (run.ended_after)
     add_compared(setup, run);
   else
@@ -363,6 +366,7 @@ void Runner::judge_ended_run(Run& run, const Faults& faults, const Input& input,
   run.findings =
       deliveries.judge(run.compared, run.topics,
                        is_surplus_aborted(options_, input, faults, run.output, run.profile));
+  run.surplus = accepted_surplus(*expected, run.compared);
   count_dead_letters(deliveries, run);
   if (run.findings.empty()) return;
   const Result<Expectation> other = expectation_after({&input, count, 1}, usual, stop);
@@ -380,6 +384,7 @@ TrialResult Runner::explain(const SavedRun& saved, Status status, const Profile&
   result.status = status;
   result.restart_reasons = run.restart_reasons;
   result.injected = run.injected;
+  result.surplus = run.surplus;
   result.dead_letters = run.dead_letters;
   result.profile = run.profile;
   result.revealed_exchanges = run.revealed_exchanges;
@@ -485,8 +490,10 @@ std::string Runner::replay_command(const Faults& faults, bool adds_kafka) const 
       options_.records_file.empty())
     words.insert(words.end(), {"--burst", std::to_string(inputs_.burst_needed)});
   if (!faults.empty()) words.insert(words.end(), {"--only", name_of(faults)});
-  words.emplace_back("--");
-  words.insert(words.end(), options_.command.begin(), options_.command.end());
+  if (!options_.is_command_in_file) {
+    words.emplace_back("--");
+    words.append_range(options_.command);
+  }
   words = shown_command(std::move(words));
   for (std::string& word : words) word = shell_quoted(word);
   if (adds_kafka)

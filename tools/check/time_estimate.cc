@@ -4,7 +4,9 @@ namespace fencepost::check {
 
 Duration longest_wait(const Faults& faults, const Options& options) {
   if (waits_for_hold(faults)) return options.hold_limit();
-  return has_action(faults, Action::timeout) ? options.stall_limit() : Duration();
+  return has_action(faults, Action::timeout) || std::ranges::any_of(faults, &Fault::is_slow_call)
+             ? options.stall_limit()
+             : Duration();
 }
 
 // The longest trial, the CPU and the number of jobs each set a bound.

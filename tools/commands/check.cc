@@ -3,7 +3,10 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <set>
+#include <sstream>
 
+#include "client/text/text_file.h"
 #include "minibroker/server/wall_clock.h"
 #include "tools/check/arguments.h"
 #include "tools/check/checker.h"
@@ -28,6 +31,7 @@ struct CheckCommand {
   std::string junit;
   bool is_json = false;
   bool is_quiet = false;
+  std::set<const CLI::Option*> from_file;
 };
 
 // One line that is rewritten on a terminal, and a line every few seconds elsewhere.
@@ -98,11 +102,36 @@ Result<int> run_check_command(const CheckCommand& command) {
   return publish_check(command, *options, *result);
 }
 
-std::vector<std::string> check_replay_prefix(const CLI::App& app) {
+// CLI11 reads such a file by itself only for the main command. An option on the command line
+// replaces that of the file.
+void read_options_file(CLI::App& app, const std::string& path, CheckCommand& command) {
+  const Result<std::string> bytes = client::read_setting_file(path, "--options");
+  if (!bytes) throw CLI::FileError(bytes.error().text);
+  const std::string text = client::plain_lines(*bytes);
+  if (const Result<void> valid = client::check_utf8(text); !valid)
+    throw CLI::FileError("--options: " + valid.error().text);
+  std::istringstream lines(text);
+  // Older releases of CLI11 would cut a quoted command at a '#'.
+  for (const CLI::ConfigItem& it : CLI::ConfigTOML().comment('\0')->from_config(lines)) {
+    const std::string name = it.fullname();
+    CLI::Option* option = app.get_option_no_throw(name == "program" ? name : "--" + name);
+    if (option == nullptr || name == "options")
+      throw CLI::FileError("--options: " + client::quoted_value(name) + " is no option of check");
+    if (option->count() > 0 && !command.from_file.contains(option)) continue;
+    if (it.inputs.size() > 1 && option->get_items_expected_max() <= 1)
+      throw CLI::FileError("--options: " + name +
+                           " takes one value; put it in quotes, and a comment on its own line");
+    command.from_file.insert(option);
+    option->add_result(it.inputs);
+  }
+}
+
+std::vector<std::string> check_replay_prefix(const CLI::App& app, const CheckCommand& command) {
   std::vector<std::string> words{program_invocation_name, "check"};
   for (const CLI::Option* option : app.get_options())
-    if (option->get_group() == check_setup_group ||
-        (option->get_group() == check_common_group && option->get_name() != "--quick"))
+    if (!command.from_file.contains(option) &&
+        (option->get_group() == check_setup_group ||
+         (option->get_group() == check_common_group && option->get_name() != "--quick")))
       for (const std::string& value : option->results()) {
         words.push_back(option->get_name());
         if (option->get_name() == "--user")
@@ -110,6 +139,7 @@ std::vector<std::string> check_replay_prefix(const CLI::App& app) {
         else if (option->get_expected_max() > 0)
           words.push_back(value);
       }
+  if (command.from_file.contains(app.get_option("--budget"))) words.emplace_back("--budget=0s");
   return words;
 }
 
@@ -129,9 +159,9 @@ void add_check_common(CLI::App& app, check::Arguments& it) {
   app.add_flag("--quick", it.options.is_quick, "Run only the 40 or so most telling trials");
   app.add_option("--records", it.options.records_file,
                  "File with the input as JSON lines (default: generated)");
-  app.add_option("--compare", it.comparison,
-                 "auto, exact, any-order, last-value, at-least-once or copy")
-      ->capture_default_str();
+  add_repeatable(app, "--compare", it.comparisons,
+                 "auto (default), exact, any-order, last-value, at-least-once, no-loss or copy; "
+                 "TOPIC=exact is for one output");
   app.add_option("--observe", it.options.observe_command,
                  "Shell command that prints the state outside Kafka, one line per row");
   add_repeatable(app, "--dependency", it.dependencies,
@@ -147,6 +177,10 @@ void add_check_comparison(CLI::App& app, check::Arguments& it) {
                                  ->delimiter(',');
   CLI::Option* ignore = add_repeatable(app, "--ignore-field", it.options.ignored_fields,
                                        "JSON field that is not compared, such as meta.created_at");
+  CLI::Option* key = add_repeatable(app, "--ignore-key", it.options.ignored_keys,
+                                    "Output topic whose keys are not compared");
+  CLI::Option* header = add_repeatable(app, "--ignore-header", it.options.ignored_headers,
+                                       "Header that is not compared, or a glob");
   CLI::Option* normalize = app.add_option(
       "--normalize", it.options.normalize_command,
       "Shell command that reads values, one per line, and prints them as they are compared");
@@ -156,6 +190,8 @@ void add_check_comparison(CLI::App& app, check::Arguments& it) {
       ->excludes("--compare")
       ->excludes(dead_letter)
       ->excludes(ignore)
+      ->excludes(key)
+      ->excludes(header)
       ->excludes(normalize);
 }
 
@@ -169,6 +205,8 @@ void add_check_setup(CLI::App& app, check::Arguments& it) {
   app.add_flag("--plain-input", it.options.has_plain_input,
                "Write the input without transaction markers and aborted records");
   add_check_comparison(app, it);
+  add_repeatable(app, "--template", it.templates,
+                 "Settings file to copy into {dir} at each start, with its placeholders replaced");
   app.add_option("--setup", it.options.setup_command, "Shell command to run before each run");
   app.add_option("--teardown", it.options.teardown_command, "Shell command to run after each run");
   app.add_flag("--strict", it.options.is_strict,
@@ -217,6 +255,13 @@ void add_check(CLI::App& app, int& exit_code) {
   CLI::App* sub = app.add_subcommand(
       "check", "Test whether a program is exactly-once, by running it under systematic faults");
   sub->footer("Exit code: 0 passed, 1 violation, 2 usage, 3 inconclusive");
+  // First, because CLI11 evaluates the options in this order.
+  sub->add_option_function<std::string>(
+         "--options",
+         [command, sub](const std::string& path) { read_options_file(*sub, path, *command); },
+         "File with options and the program, in lines such as input = \"orders\"")
+      ->type_name("FILE")
+      ->group(check_common_group);
   // With extra arguments allowed instead, CLI11 would split an argument such as "[1,2]".
   CLI::Option* program = sub->add_option(
       "program", command->arguments.options.command,
@@ -240,8 +285,9 @@ void add_check(CLI::App& app, int& exit_code) {
   sub->add_option("--html", command->html, "Also write the timeline page to this file");
   sub->add_option("--logs", command->logs, "Where to create the log folder (default: $TMPDIR)");
   sub->add_flag("--quiet", command->is_quiet, "Show no progress");
-  sub->callback([command, sub, &exit_code] {
-    command->arguments.options.replay_prefix = check_replay_prefix(*sub);
+  sub->callback([command, sub, program, &exit_code] {
+    command->arguments.options.replay_prefix = check_replay_prefix(*sub, *command);
+    command->arguments.options.is_command_in_file = command->from_file.contains(program);
     command->arguments.is_version_given = sub->count("--as-version") > 0;
     command->arguments.options.is_burst_given = sub->count("--burst") > 0;
     const Result<int> code = run_check_command(*command);

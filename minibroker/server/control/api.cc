@@ -57,6 +57,7 @@ std::optional<std::map<std::string, std::string>> match(std::string_view route,
 
 Json schema_of(const ControlField& field) {
   if (field.type == FieldType::boolean) return {{"type", "boolean"}};
+  if (field.type == FieldType::objects) return {{"type", "array"}, {"items", {{"type", "object"}}}};
   Json schema = {{"type", field.type == FieldType::text ? "string" : "integer"}};
   if (field.type != FieldType::text) schema["minimum"] = field.min;
   if (!field.words.empty()) schema["enum"] = field.words;

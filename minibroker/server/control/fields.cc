@@ -42,6 +42,10 @@ Result<Value> read_json(const ControlField& field, const Json& json) {
     if (json.is_string()) return read_text(field, json.get<std::string>());
     return wrong(field.name, "has to be a string, not " + to_text(json));
   }
+  if (field.type == FieldType::objects) {
+    if (json.is_array() && std::ranges::all_of(json, &Json::is_object)) return Value(json.dump());
+    return wrong(field.name, "has to be a list of objects, not " + to_text(json));
+  }
   if (field.type == FieldType::boolean) {
     if (json.is_boolean()) return Value(std::int64_t{json.get<bool>()});
     return wrong(field.name, "has to be true or false, not " + to_text(json));

@@ -17,7 +17,8 @@
 namespace fencepost::minibroker::server {
 
 enum class FieldPlace { path, query, body };
-enum class FieldType { text, integer, milliseconds, boolean };  // boolean: in a body only
+// The last two are for a body only.
+enum class FieldType { text, integer, milliseconds, boolean, objects };
 
 struct ControlField {
   std::string_view name;
@@ -47,6 +48,7 @@ class ControlValues {
                                     const ControlRequest& request);
 
   bool has(const std::string& name) const { return values_.count(name) != 0; }
+  // For `objects`, the list as JSON.
   std::optional<std::string> text(const std::string& name) const;
   std::optional<std::int64_t> integer(const std::string& name) const;
   std::optional<int> number(const std::string& name) const;

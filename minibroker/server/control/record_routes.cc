@@ -23,6 +23,17 @@ Json record_json(int partition, const protocol::Record& record) {
           {"headers", std::move(headers)}};
 }
 
+// The reverse of an element of "headers" in record_json().
+std::optional<protocol::RecordHeader> header_from_json(const Json& header) {
+  const Json name = header.value("name", Json());
+  const Json value = header.value("value_base64", Json());
+  if (!name.is_string() || header.size() != 1 + header.count("value_base64")) return std::nullopt;
+  if (value.is_null()) return protocol::RecordHeader{name.get<std::string>(), std::nullopt};
+  const auto bytes = value.is_string() ? parse_base64(value.get<std::string>()) : std::nullopt;
+  if (!bytes) return std::nullopt;
+  return protocol::RecordHeader{name.get<std::string>(), SharedBytes::copy_of(ByteView(*bytes))};
+}
+
 ControlAnswer unknown_topic(const std::string& topic) {
   return refuse(404, "there is no topic '" + topic + "'; name it among the topics of the cluster");
 }
@@ -45,6 +56,11 @@ ControlAnswer produce(ControlledCluster& controlled, const ControlValues& values
     const std::optional<ByteVector> parsed = parse_base64(*text);
     if (!parsed) return refuse(400, "is not base64", field);
     *bytes = SharedBytes::copy_of(ByteView(*parsed));
+  }
+  for (const Json& it : Json::parse(values.text("headers").value_or("[]"))) {
+    std::optional<protocol::RecordHeader> header = header_from_json(it);
+    if (!header) return refuse(400, "must each have a name and a value_base64", "headers");
+    record.headers.push_back(std::move(*header));
   }
   const auto count = static_cast<std::int32_t>(partitions.size());
   const int index =
@@ -98,6 +114,8 @@ std::vector<ControlRoute> record_routes() {
        {topic,
         {"key_base64", FieldPlace::body, FieldType::text, "The key (default: null)"},
         {"value_base64", FieldPlace::body, FieldType::text, "The value (default: null)"},
+        {"headers", FieldPlace::body, FieldType::objects,
+         "Up to 19 headers, each with name and value_base64"},
         {"partition", FieldPlace::body, FieldType::integer,
          "Default: by the key, as the Java producer chooses; without a key, the shortest"}},
        produce},

@@ -105,7 +105,12 @@ class Bench:
             reader.assign([kafka.TopicPartition(topic, it, 0) for it in (0, 1)])
             # The second stage of a chain may still be at work.
             patience = 20 + self.design.retry_seconds if self.design.kind == "chain" else 5
-            return [it.value().decode() for it in iter(lambda: reader.poll(patience), None)]
+            records = iter(lambda: reader.poll(patience), None)
+            return [self.text_of(it) for it in records]
+
+    def text_of(self, record):
+        key = record.key().decode() + " " if self.design.counts else ""
+        return key + record.value().decode() + " untyped" * (self.design.has_headers and "type" not in dict(record.headers() or []))
 
     def output(self):
         if self.design.kind in (*CALLERS, "file"):
@@ -115,9 +120,9 @@ class Bench:
     def is_output_right(self):
         kind, totals, expected = self.design.kind, Counter(), []
         for topic, key, value in self.input:
-            totals[key] += value
+            totals[key] += 1 if self.design.counts else value
             row = str(totals[key] if kind == "totals" else value) if kind in TRANSACTIONAL else f"{value} v1"
-            expected.append(f"{topic}.{key} {row}" if kind == "upsert" else row)
+            expected.append(f"{topic}.{key} {row}" if kind == "upsert" else f"{key} {totals[key]}" if self.design.counts else row)
 
         def tally(rows, dead_letters):
             rows = [it for it in rows if dead_letters.isdisjoint(it.split())]
@@ -129,6 +134,8 @@ class Bench:
             return set(rows) if kind in ("relay", "file", "outbox") else Counter(rows)
 
         def is_right():
+            if self.design.has_table and len(os.listdir(self.folder / "table")) != len(self.input):
+                return False
             dead_letters = set(self.values_in("dead") if self.design.has_dead_letters else [])
             return tally(self.output(), dead_letters) == tally(expected, dead_letters)
 

@@ -75,16 +75,26 @@ PRODUCTION = {
     "commits-only-without-gaps": Mistake(PLAIN, "commit_behind_marker", "commits-stop-at-gap"),
     "retry-overwrites-newer-row": Mistake(("upsert",), "overtake_failed_record", "stale-write", {"has_retry_topic": True}),
 }
-MISTAKES |= PASSING | HANDLING | PRODUCTION
+# These lose nothing in a crash, so only a strict comparison or a slow call shows them.
+COMPARED = {
+    "inflates-counts": Mistake(("relay",), "kill_after_write", "no-transaction unfenced-writer", {"counts": True, "inputs": 1, "threads": 0, "has_marks": False}),
+    "repeats-rows-beside-topic": Mistake(("relay",), "kill_after_write", "effect-repeated", {"has_table": True, "has_marks": False}),
+    "retries-without-header": Mistake(("relay",), "refuse_writes", "", {"has_headers": True, "on_failure": "retry"}),
+    "drops-buffer-after-slow-call": Mistake(
+        CALLERS, "delay_write", f"{EARLY} {DROPPED}", {"threads": 0, "chunk_records": 1, "timeout_seconds": 20, "has_dead_letters": False}
+    ),
+}
+MISTAKES |= PASSING | HANDLING | PRODUCTION | COMPARED
 # Tests and known misses name seeds below this one. Those have neither these mistakes, nor logs or searches.
 FIRST_FULL_SEED = 10000
 FIRST_HANDLING_SEED = 20000  # the same for those error handlers
 FIRST_VARIED_HANDLING_SEED = 30000  # the same for an exit at a denied write, and two calls for each chunk
 FIRST_PRODUCTION_SEED = 40000
+FIRST_COMPARED_SEED = 50000
 
 
 def first_seed_of(mistake):
-    groups = [(PASSING, FIRST_FULL_SEED), (HANDLING, FIRST_HANDLING_SEED), (PRODUCTION, FIRST_PRODUCTION_SEED)]
+    groups = [(PASSING, FIRST_FULL_SEED), (HANDLING, FIRST_HANDLING_SEED), (PRODUCTION, FIRST_PRODUCTION_SEED), (COMPARED, FIRST_COMPARED_SEED)]
     return next((first for group, first in groups if mistake in group), 0)
 
 
@@ -141,6 +151,10 @@ def draw(seed, is_wrong):
     design.exits_at_denial = seed >= FIRST_VARIED_HANDLING_SEED and pick(False, True)
     design.calls_twice = seed >= FIRST_VARIED_HANDLING_SEED and pick(False, True)
     design.has_retry_topic = seed >= FIRST_PRODUCTION_SEED and not mistake and pick(False, True)  # for a chunk whose write has failed
+    is_new_relay = seed >= FIRST_COMPARED_SEED and design.kind == "relay"
+    design.has_headers = is_new_relay and pick(False, True)  # one that is constant, and a random one
+    design.has_table = is_new_relay and not mistake and pick(False, True)  # with one row for each record, beside the topic
+    design.counts = False  # its output is only the number of records that the key has had
     vars(design).update(MISTAKES[mistake].needs if mistake else {})
     reconcile(design)
     return design

@@ -39,6 +39,10 @@ WRONG = {
 }
 REPAIRS = {mistake: repair for repair, mistakes in WRONG.items() for mistake in mistakes.split()}
 WITHOUT_WORKER = {
+    "inflates-counts": "It tests a comparison of `check`, which a promise of a worker does not use.",
+    "repeats-rows-beside-topic": "It tests a comparison of `check`, which a promise of a worker does not use.",
+    "retries-without-header": "No promise of a worker is about headers.",
+    "drops-buffer-after-slow-call": "Its buffer expires in real time.",
     "drops-when-queue-is-full": "It needs more records than its queue holds.",
     "commits-only-without-gaps": "It keeps a table of finished offsets in its own code, which no step describes.",
     "caches-failed-lookup": "Its harm lasts as long as an entry of its cache, which expires in real time.",

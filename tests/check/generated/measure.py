@@ -38,7 +38,8 @@ def check_options(design, api):
     options += [f"--setup=seq 100001 100060 > {rows}"] * (design.kind == "outbox")
     options += ["--dead-letter=dead"] * design.has_dead_letters
     options += [f"--records={write_records(design, api.folder / 'records')}"] if design.has_records else []
-    options += ["--compare=at-least-once"] * (design.kind in ("relay", "file", "outbox"))
+    options += ["--compare=at-least-once"] * (design.kind == "file") + ["--compare=out=at-least-once"] * (design.kind in ("relay", "outbox"))
+    options += ["--setup=mkdir {shared}/table", "--observe=ls {shared}/table | cut -d. -f1"] * design.has_table
     options += ["--topic=retry"] * design.has_retry_topic
     options += ["--topic=mid"] * (design.kind == "chain")
     options += [f"--dependency=api={api.address}"] * (design.kind in (*CALLERS, "outbox"))

@@ -121,13 +121,15 @@ class PlainStage(Stage):
             return
         if self.mistake == "commits-first":
             self.commit(next_offsets(records))
+        expires_at = time.monotonic() + self.design.timeout_seconds / 2
         for chunk in self.chunks_of(records):
             done = threading.Event()
             self.jobs.append((chunk, done))
             if self.design.threads:
                 self.submit(chunk, done)
             else:
-                self.writer.process(chunk)
+                if self.mistake != "drops-buffer-after-slow-call" or time.monotonic() < expires_at:
+                    self.writer.process(chunk)
                 done.set()
             if self.mistake == "commits-whole-buffer":
                 self.commit(next_offsets(records))

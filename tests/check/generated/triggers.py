@@ -60,6 +60,18 @@ def kill_after_commit(bench):
     kill_at_once(bench, "committed")
 
 
+def kill_after_write(bench):
+    kill_at_once(bench, "written")
+
+
+def delay_write(bench):
+    with bench.breakpoint("write") as reach:
+        bench.feed(2)
+        reach()
+        time.sleep(bench.design.timeout_seconds * 0.6)
+    bench.allow_commit()
+
+
 def join_with_buffer(bench):
     with bench.breakpoint("buffer") as reach:
         bench.feed()

@@ -5,6 +5,7 @@ import itertools
 import os
 import threading
 import time
+import uuid
 
 from connections import Client, RefusedError
 from design import CALLERS
@@ -109,11 +110,14 @@ class Writer:
         touch(file_of("lock", record))
         return True
 
-    def send(self, rows, topic="out"):
+    def send(self, rows, topic="out", is_retry=False):
         producer, results, deadline = self.producer, [], time.monotonic() + self.design.timeout_seconds
+        headers = {"trace": uuid.uuid4().hex, "type": "order"} if self.design.has_headers else {}
+        if is_retry and self.mistake == "retries-without-header":
+            headers = {}
         try:
             for record, row in rows:
-                producer.produce(topic, row, record.key(), on_delivery=lambda error, _: results.append(error))
+                producer.produce(topic, row, record.key(), headers=headers, on_delivery=lambda error, _: results.append(error))
         except kafka.KafkaException as error:
             results = [error] * len(rows)
         while len(results) < len(rows) and (self.mistake != "ignores-send-timeout" or time.monotonic() < deadline):
@@ -124,6 +128,17 @@ class Writer:
             # After an authorization error, librdkafka refuses the topic until its next metadata refresh.
             self.producer = new_producer()
             raise RefusedError(next(filter(None, results)))
+
+    def insert(self, table, name):
+        """A row is an empty file, so the same name makes an insert idempotent. Returns the table's folder."""
+        folder = f"{os.environ['FENCEPOST_SHARED']}/{table}"
+        os.makedirs(folder, exist_ok=True)
+        touch(f"{folder}/{name}." + uuid.uuid4().hex * (self.mistake in ("inflates-counts", "repeats-rows-beside-topic")))
+        return folder
+
+    def count(self, record):
+        offsets = [int(it.partition(".")[0]) for it in os.listdir(self.insert(record.key().decode(), record.offset()))]
+        return b"%d" % sum(it <= record.offset() or self.mistake == "inflates-counts" for it in offsets)
 
     def set_aside(self, chunk):
         """A refusal ends the process."""
@@ -137,7 +152,7 @@ class Writer:
     def write(self, rows, is_retry):
         with contextlib.suppress(*[RefusedError] * (self.mistake == "ignores-refusal")):
             if self.design.kind in ("relay", "outbox"):
-                self.send(rows)
+                self.send(rows, is_retry=is_retry)
             elif self.design.kind in CALLERS:
                 suffix = ".retry" if is_retry and self.mistake == "retries-with-new-key" else ""
                 body = b"".join(f"{id_of(record)}{suffix} ".encode() + row + b"\n" for record, row in rows)
@@ -184,6 +199,10 @@ class Writer:
             time.sleep(max(0, chunk[-1].timestamp()[1] / 1000 + min(design.retry_seconds, 3) + 0.5 - time.time()))
             schema += b" unversioned" * (self.mistake == "retry-overwrites-newer-row")
         rows = [(it, row_of(design, "in" if is_retried else it.topic(), it.key(), it.value(), schema)) for it in chunk]
+        if design.counts:
+            rows = [(it, self.count(it)) for it in chunk]
+        for it in chunk if design.has_table else []:
+            self.insert("table", it.value().decode())
         if design.has_retry_topic and not is_retried:
             self.write_or_retry_later(rows)
         elif design.seeks_back:
@@ -192,6 +211,7 @@ class Writer:
         else:
             with contextlib.suppress(*[OSError] * (self.mistake == "gives-up")):
                 self.with_retries(lambda is_retry: self.write(rows, is_retry), design.has_dead_letters and (lambda: self.set_aside(chunk)))
+        pause_at("written", chunk)
         for it in chunk if design.has_marks else []:
             touch(file_of("done", it))
         for it in chunk if design.has_locks else []:

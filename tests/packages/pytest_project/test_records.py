@@ -22,7 +22,7 @@ def test_a_produced_record_meets_no_fault_and_is_where_java_puts_it(fencepost):
     rule = fencepost.fault("drop", "Produce")
     keys = [f"Zoë {it}" for it in range(20)]
     for key in keys:
-        fencepost.produce("in", b"\xff", key=key)
+        fencepost.produce("in", b"\xff", key=key, headers=[("h", b"\0"), ("h", None)])
     assert rule.hits == 0 and not fencepost.requests("Produce")
     rule.remove()
     producer = Producer({"bootstrap.servers": fencepost.bootstrap_servers, "partitioner": "murmur2"})
@@ -31,7 +31,7 @@ def test_a_produced_record_meets_no_fault_and_is_where_java_puts_it(fencepost):
     producer.flush(30)
     records = fencepost.records("in", until_count=40)
     assert len({(it.key, it.partition) for it in records}) == 20
-    assert {(it.value, tuple(it.headers)) for it in records} == {(b"\xff", ()), (None, (("h", b"1"),))}
+    assert {(it.value, tuple(it.headers)) for it in records} == {(b"\xff", (("h", b"\0"), ("h", None))), (None, (("h", b"1"),))}
 
 
 def test_only_committed_records_are_read(fencepost):

@@ -145,7 +145,9 @@ std::optional<Diagnosis> evident_cause(const Finding& finding) {
   if (!is_marker_copy(finding.record)) return std::nullopt;
   return Diagnosis{
       "markers-delivered",
-      "The client library hands transaction markers to the program, as if they were records. Use a "
+      "The output has a copy of a transaction marker, which the client library may have handed "
+      "over "
+      "as a record. Use a "
       "version that drops control batches. If no transactional producer ever writes to your input, "
       "add --plain-input.",
       ""};
@@ -161,6 +163,14 @@ Diagnosis diagnose(const Violation& violation) {
   const Violation chosen{violation.options, violation.fault_free, violation.faults,
                          findings,          violation.history,    violation.topics};
   const std::vector<Journey> journeys = follow(chosen);
+  if (findings.front().harm == Harm::wrong_header)
+    return with_story({unknown_cause,
+                       "The cause is unknown. If that header may differ after a fault, as a count "
+                       "of attempts does, name it with --ignore-header.",
+                       "",
+                       {},
+                       false},
+                      journeys.front());
   for (const CauseRule& rule : cause_rules)
     for (const Journey& journey : journeys)
       if (const Cause cause = rule.explain(journey))

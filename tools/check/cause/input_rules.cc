@@ -32,12 +32,22 @@ SharedEntry jump_over(const Journey& it) {
   });
 }
 
+// Whether the producer sent a further request to that broker before this write had its outcome.
+bool was_pipelined(const Journey& it, const Handoff& write) {
+  const Entry& own = *write.entry;
+  return nullptr != it.find(write.entry, {}, [&](const Entry& entry) {
+    return entry.is(ApiKey::produce) && entry.process == own.process &&
+           entry.broker == own.broker && entry.issued_at() < own.at;
+  });
+}
+
 }  // namespace
 
 Cause rules::late_end_txn(const Journey& it) {
   if (!is_kafka_hole(it.run->faults, it.run->options, it.run->fault_free)) return std::nullopt;
   return Explanation{
-      "Without KIP-890, a producer keeps its epoch between transactions, so a late EndTxn ends the "
+      "Without KIP-890, a producer keeps its epoch between transactions, so a late EndTxn can end "
+      "the "
       "next one. The remedy is a client with EndTxn v5 and transaction.version=2."};
 }
 
@@ -70,7 +80,7 @@ Cause rules::aborted_list_order(const Journey& it) {
   if (it.symptom != Symptom::aborted || !has_action(it.run->faults, Action::unsorted_aborts))
     return std::nullopt;
   return Explanation{
-      "Aborted records reach the output when a Fetch response lists its aborted transactions out "
+      "Aborted records reached the output, and Fetch responses listed their transactions out "
       "of order. Apache Kafka keeps those of one producer in order, but the protocol does not "
       "require it. If the trial aborted-input passes, the client library has to sort that list.",
       {input_fetch(it, true)}};
@@ -82,7 +92,7 @@ Cause rules::aborted_records_delivered(const Journey& it) {
   return Explanation{
       "The consumer fetches with read_committed, but aborted records reach the output. The broker "
       "only lists aborted transactions; the client library must drop their records, and this one "
-      "does not.",
+      "may not do that.",
       {fetch}};
 }
 
@@ -109,13 +119,13 @@ Cause rules::starts_at_latest(const Journey& it) {
   if (position && !it.run->fault_free.starts_at_log_end) return std::nullopt;
   if (position)
     return Explanation{
-        "The consumer seeks to the end of the log although its group has an offset, so every start "
-        "skips the input that has come meanwhile. Remove that seek.",
+        "The consumer went to the end of the log although its group has an offset, and skipped the "
+        "input that had come meanwhile. The program may seek there at its start. Remove that seek.",
         evidence};
   if (it.run->options.gives_offsets && !lacks_offsets(it.run->faults))
     return Explanation{
-        "Every new process starts at the end of the log, and skips the input that has come "
-        "meanwhile, because it finds no committed offset. Commit offsets, and keep the group.id "
+        "A new process found no committed offset, so it started at the end of the log and skipped "
+        "the input that had come meanwhile. Commit offsets, and keep the group.id "
         "the same from one start to the next.",
         evidence};
   return Explanation{
@@ -131,7 +141,8 @@ Cause rules::offset_gaps(const Journey& it) {
       it.fetches.size() == 1)
     return std::nullopt;
   return Explanation{
-      "The consumer lost its position in a compacted topic, where offsets have gaps and a batch "
+      "The consumer may have lost its position in the compacted input, where offsets have gaps and "
+      "a batch "
       "can be empty. Take each offset from its record, and continue after the last offset of the "
       "batch."};
 }
@@ -180,15 +191,23 @@ Cause rules::reordered(const Journey& it) {
           {later}};
   const auto failed = std::ranges::find_if_not(it.handoffs, &Handoff::took_effect);
   if (failed == it.handoffs.end()) return std::nullopt;
-  std::string advice = "Hold back the later records of a key until the retry has succeeded.";
-  if (!failed->is_call() && !is_idempotent(*failed))
+  const bool was_retried = std::any_of(failed + 1, it.handoffs.end(), [&](const Handoff& retry) {
+    return retry.took_effect() && it.fetch_before(retry.entry) == it.fetch_before(failed->entry);
+  });
+  std::string advice = was_retried
+                           ? "Hold back the later records of a key until the retry has succeeded."
+                           : "Send nothing more to a partition once a write to it has failed.";
+  if (was_retried && !failed->is_call() && !is_idempotent(*failed) && was_pipelined(it, *failed))
     advice = "Set enable.idempotence=true, or keep only one request in flight.";
   else if (!failed->is_call() && has_gapless)
-    advice += " In librdkafka, enable.gapless.guarantee=true stops the producer at a failed batch.";
+    advice +=
+        " In librdkafka, an idempotent producer with enable.gapless.guarantee=true stops at a "
+        "failed batch.";
   return Explanation{fmt::format(
       "The record's first delivery to {} failed, and a later record of its key got there before "
-      "the retry. {}",
-      failed->target, advice)};
+      "{}. {}",
+      failed->target,
+      was_retried ? "the retry" : "the program had fetched this one again and resent it", advice)};
 }
 
 Cause rules::stale_write(const Journey& it) {

@@ -191,7 +191,8 @@ class Tracer {
   // that the program had not got so far.
   [[nodiscard]] bool writes_finding(const Handoff& write, const Journey& journey) const {
     const Payload wrong = journey.finding->overtaken.value_or(journey.finding->record.payload);
-    if (write.record.payload.key != key_of(journey)) return false;
+    if (write.record.payload.key != key_of(journey) && !run_.options.ignores_key(write.target))
+      return false;
     if (has_exact_value(journey))
       return without_fields(write.record.payload.value, run_.options.ignored_fields) == wrong.value;
     const SharedEntry& offsets = write.transaction.offsets;

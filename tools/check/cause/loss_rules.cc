@@ -226,8 +226,9 @@ Cause rules::checkpoint_commit_refused(const Journey& it) {
   });
   if (!refused) return std::nullopt;
   return Explanation{
-      "The program keeps its position outside the consumer group, as in a checkpoint. Kafka "
-      "refused a commit, and the program went on without those records. If a checkpoint covers "
+      "The program's transactions have no offsets, so it may keep its position in a checkpoint. "
+      "Kafka refused a commit, and the program went on without those records. If a checkpoint "
+      "covers "
       "them, only an older one can bring them back. Set transaction.timeout.ms above the "
       "checkpoint interval plus the longest outage, and treat a refused commit as a loss.",
       {refused}};
@@ -290,7 +291,8 @@ Cause rules::dropped_rest_of_poll(const Journey& it) {
     return std::nullopt;
   return Explanation{
       fmt::format(
-          "The program dropped the rest of the poll. After {}, it never sent or fetched this "
+          "The program may have dropped the rest of the poll. After {}, it never sent or fetched "
+          "this "
           "record, and later committed past it. Retry every unwritten record in place, or seek "
           "back to the first one of every partition, also where no offset is committed yet{}. Or "
           "exit without committing; with enable.auto.commit=true, closing the consumer commits.",
@@ -308,6 +310,11 @@ Cause rules::unacknowledged_output(const Journey& it) {
     return Explanation{
         "The broker never acknowledged the record, and the program did not send it again. Mark "
         "work as done only after its acknowledgement."};
+  if (it.commit->issued_at() < failure->entry->issued_at())
+    return Explanation{
+        fmt::format("The program committed the offset before it sent the record to {}. Commit only "
+                    "after every delivery has succeeded; enable.auto.commit=true does not wait.",
+                    failure->target)};
   if (it.commit->at < failure->entry->at)
     return Explanation{
         fmt::format("The offset was committed while the write to {} was still unacknowledged. "
@@ -347,8 +354,9 @@ Cause rules::gave_up(const Journey& it) {
   if (attempts < 2) return std::nullopt;
   return Explanation{
       fmt::format(
-          "The program gave up after {} had failed {} times or more, and committed past the "
-          "record. Retry until the call succeeds{}, exit without committing the offset, or "
+          "{} failed {} times or more, and the program committed past the record. It may have "
+          "given up, or a timer may have committed during its retries. Retry until the call "
+          "succeeds{}, exit without committing the offset, or "
           "move the record to a --dead-letter topic.{}",
           call_text(*call), attempts,
           call->call.status == rate_limit.code ? ", as late as Retry-After asks" : "",
@@ -403,11 +411,12 @@ Cause rules::separate_writes(const Journey& it) {
            }) > 1;
   };
   if (!other || (is_repeated(*stored) && is_repeated(*other))) return std::nullopt;
-  return Explanation{fmt::format("The program sends {} and {} without a transaction around them. "
-                                 "It was interrupted, and then got the record again. Write the "
-                                 "effect and its mark or offset in one database transaction.",
-                                 exchange_text(stored->exchange), call_text(*other)),
-                     {stored}};
+  return Explanation{
+      fmt::format("The program sends {} and {} without a transaction around them. "
+                  "It got the record again, and may have stopped between them. Write the "
+                  "effect and its mark or offset in one database transaction.",
+                  exchange_text(stored->exchange), call_text(*other)),
+      {stored}};
 }
 
 Cause rules::skipped_on_redelivery(const Journey& it) {
@@ -431,15 +440,10 @@ Cause rules::skipped_on_redelivery(const Journey& it) {
     if (failure == nullptr && !is_redelivered_after(it, later) &&
         std::ranges::count(it.handoffs, later.target, &Handoff::target) == 1)
       return std::nullopt;
-  if (failure == nullptr)
-    return Explanation{
-        "The program got the record again, and committed past it without the missing work. The "
-        "requests do not show why. Look for a mark or lock that is stored before the work, and for "
-        "a queue that drops a backlog."};
   return Explanation{
-      "The first attempt at the record did not finish. The program got the record again, skipped "
-      "the missing work, and committed past it. So it remembers a record as done too early, as "
-      "with a mark in a database or cache. Store that mark together with the work, or after it."};
+      "The program got the record again, and committed past it without the missing work. The "
+      "requests do not show why. It may drop records after a seek or from a full queue, or it may "
+      "note a record as done before the work is stored."};
 }
 
 Cause rules::offsets_ahead_of_output(const Journey& it) {

@@ -1,5 +1,6 @@
 // The table of known causes. A rule is a pure function of one record's journey, and says nothing
-// unless that journey shows its condition. The first rule that speaks wins.
+// unless that journey shows its condition. The first rule that speaks wins. A sentence states as a
+// fact only what the requests show, and words anything inside the program as a possibility.
 #pragma once
 
 #include "tools/check/cause/journey.h"
@@ -24,6 +25,9 @@ Repetition repetition_in(const Journey& it);
 // A later batch of the same producer that the broker stored after it had refused this write, and
 // before any retry. Only a partition that does not know the producer accepts such a gap.
 SharedEntry batch_past_refusal(const Journey& it, const Handoff& write);
+
+// " To accept duplicates, add --compare ...", or nothing if the output has another fault too.
+std::string advice_on_duplicates(const Journey& it);
 
 inline bool is_idempotent(const Handoff& write) {
   return write.entry->request.producer_id.value_or(-1) >= 0;

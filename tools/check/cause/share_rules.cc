@@ -52,8 +52,9 @@ Cause rules::share_redelivery(const Journey& it) {
     return std::nullopt;
   return Explanation{
       "A share group delivers at least once and in no fixed order, and an acknowledgement cannot "
-      "be "
-      "a part of a transaction. Make the work idempotent, or check with --compare at-least-once."};
+      "be a part of a transaction. Make the work idempotent." +
+      (it.symptom == Symptom::reordered ? " To accept any order, add --compare at-least-once."
+                                        : advice_on_duplicates(it))};
 }
 
 }  // namespace fencepost::check

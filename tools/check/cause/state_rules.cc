@@ -36,9 +36,11 @@ Cause rules::lookup_failed(const Journey& it) {
     if (is_safe_request(call.entry->exchange) && call.entry->process == it.commit->process &&
         call.entry->at < it.commit->at && !it.find(call.entry, it.commit, is_retry))
       return Explanation{
-          fmt::format("{} failed, and the program finished the record without that response. Retry "
-                      "the lookup or exit, and do not cache its failure.",
-                      call.target),
+          fmt::format(
+              "{} failed, and the program committed past the record without a retry. It may "
+              "have used a default in place of the response. Retry the lookup or exit, and do not "
+              "cache its failure.",
+              call.target),
           {call.entry}};
   }
   return std::nullopt;
@@ -67,7 +69,8 @@ Cause rules::restore_ended_early(const Journey& it) {
               restore.write->process, place_text(restore.state),
               restore.short_end ? "It had looked up the end with read_committed, which returns the "
                                   "last stable offset, and an open transaction held that back."
-                                : "An empty poll does not show that the log has ended."),
+                                : "It may have stopped at an empty poll, which does not show that "
+                                  "the log has ended."),
           {restore.short_end, restore.short_read, restore.write}};
   return std::nullopt;
 }
@@ -82,10 +85,11 @@ Cause rules::restored_other_partition(const Journey& it) {
     if ((!restore.read || is_all_else_right) && restore.other_read && restore.state.offset >= 0 &&
         it.record.offset >= 0 && restore.state.partition.partition != it.record.partition.partition)
       return Explanation{
-          fmt::format("The key's input is in {}, but its state is at {}, where a restore by "
-                      "partition does not look for it. Write state to the partition with the "
-                      "input's number; the default partitioners of clients differ.",
-                      to_string(it.record.partition), place_text(restore.state)),
+          fmt::format(
+              "The key's input is in {}, but its state is at {}. If the program restores by "
+              "partition, it does not look there. Write state to the partition with the "
+              "input's number; the default partitioners of clients differ.",
+              to_string(it.record.partition), place_text(restore.state)),
           {restore.other_read, restore.write}};
   return std::nullopt;
 }
@@ -105,8 +109,8 @@ Cause rules::state_not_restored(const Journey& it) {
   });
   if (!predecessor && it.handoffs.front().fate != Fate::rolled_back) return std::nullopt;
   return Explanation{fmt::format(
-      "The record was processed once, after {}, and yet the value of its key is wrong. So the "
-      "program's state does not match its offsets. Store the state together with them, and reload "
+      "The record was processed once, after {}, and yet the value of its key is wrong. The "
+      "program's state may not match its offsets. Store the state together with them, and reload "
       "all of it after a start, a rebalance or an abort.",
       predecessor ? write.entry->process + " had taken over from " + predecessor->process
                   : "an abort")};

@@ -1,6 +1,7 @@
 // The rules for a record whose work was done twice.
 #include <fmt/format.h>
 
+#include "protocol/base/terminal_text.h"
 #include "protocol/base/text.h"
 #include "tools/check/cause/rules.h"
 #include "tools/check/wire/exchange_names.h"
@@ -115,14 +116,26 @@ Repetition repetition_in(const Journey& it) {
   return found;
 }
 
+std::string advice_on_duplicates(const Journey& it) {
+  const Options& options = it.run->options;
+  if (std::ranges::any_of(it.run->findings,
+                          [](const Finding& other) { return other.harm != Harm::duplicated; }))
+    return "";
+  const bool has_several = options.outputs.size() + (options.observe_command.empty() ? 0 : 1) > 1;
+  return " To accept duplicates, add --compare " +
+         shell_quoted((has_several ? it.finding->record.partition.topic + "=" : "") +
+                      "at-least-once") +
+         ".";
+}
+
 Cause rules::source_resends(const Journey& it) {
   const Repetition twice = repetition_in(it);
   if (!it.run->options.is_source() || twice.first == nullptr || has_one_delivery(it, twice))
     return std::nullopt;
   return Explanation{
       "The program sent records again that the broker had already accepted. It cannot write to "
-      "Kafka and mark its work as done in one step. Store its position in a Kafka transaction, or "
-      "accept duplicates with --compare at-least-once."};
+      "Kafka and mark its work as done in one step. Store its position in a Kafka transaction." +
+      advice_on_duplicates(it)};
 }
 
 Cause rules::response_lost(const Journey& it) {
@@ -146,7 +159,10 @@ Cause rules::response_lost(const Journey& it) {
       (it.is_visible && twice.first == nullptr))
     return std::nullopt;
   return Explanation{
-      opening + ", and the program's retry did the work again." + changed_headers(twice) +
+      opening +
+          (twice.first != nullptr ? ", and the program's retry did the work again."
+                                  : ". The program's retry may have done the work again.") +
+          changed_headers(twice) +
           " A retry must be right for both outcomes: repeat the whole transaction with its test "
           "for duplicates, or send the same idempotency key each time.",
       {lost->decider()}};
@@ -160,13 +176,12 @@ Cause rules::send_repeated(const Journey& it) {
   if (is_idempotent(*twice.first))
     return Explanation{
         "The broker stored the record, and its acknowledgement was lost. The producer is "
-        "idempotent, but that covers only its own retries, and the program sent the record as a "
-        "new "
-        "one. Let the producer retry for longer (delivery.timeout.ms), or use a transaction."};
+        "idempotent, but that covers only its own retries, and the record came again as a new one. "
+        "Let the producer retry for longer (delivery.timeout.ms), or use a transaction."};
   return Explanation{
       "The broker stored the record, its acknowledgement was lost, and the record was sent again. "
-      "Leave retries to a producer with enable.idempotence=true, or accept duplicates with "
-      "--compare at-least-once."};
+      "Leave retries to a producer with enable.idempotence=true." +
+      advice_on_duplicates(it)};
 }
 
 Cause rules::batch_repeated(const Journey& it) {
@@ -228,8 +243,8 @@ Cause rules::no_transaction(const Journey& it) {
                     twice.first->target)};
   return Explanation{
       "Output is written outside a transaction, so it stays when its input is processed again. "
-      "Commit output and offsets in one transaction, or accept duplicates with --compare "
-      "at-least-once."};
+      "Commit output and offsets in one transaction." +
+      advice_on_duplicates(it)};
 }
 
 Cause rules::effect_repeated(const Journey& it) {
@@ -254,7 +269,7 @@ Cause rules::effect_repeated(const Journey& it) {
       "with partition and offset as a unique key, or store the offsets in the same database "
       "transaction.",
       is_seen                          ? "sent it to " + twice.first->entry->dependency + " again"
-      : it.symptom == Symptom::surplus ? "repeated its effect outside Kafka"
+      : it.symptom == Symptom::surplus ? "its result outside Kafka appears more than once"
                                        : "the result outside Kafka is not that of one delivery",
       changed_headers(twice))};
 }
@@ -265,8 +280,8 @@ Cause rules::checkpoint_mismatch(const Journey& it) {
       has_one_delivery(it, twice))
     return std::nullopt;
   return Explanation{
-      "The program keeps its position outside the consumer group, as in a checkpoint, and it "
-      "resumed before a record whose output was committed. It must find its latest checkpoint, and "
+      "The program's transactions have no offsets, and it resumed before a record whose output "
+      "was committed. If it keeps its position in a checkpoint, it must find the latest one, and "
       "commit a transaction only after its checkpoint is stored."};
 }
 

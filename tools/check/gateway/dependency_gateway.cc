@@ -144,6 +144,7 @@ bool DependencyGateway::advance(Link& link) {
       }
       return false;
     case Stage::after:
+      link.current->call.is_abandoned = !requests.empty() && requests.back().bytes.empty();
       if (hooks_.holds(link.current, Phase::after)) return false;
       link.stage = Stage::idle;
       link.current.reset();

@@ -145,7 +145,7 @@ constexpr FaultDefinition definitions[] = {
     disturbance(Action::freeze, "freeze", "freeze the program", "zombie instances", anywhere,
                 acts::freeze, zombie_resumed, {needs_second_instance, has_effect_if_unfinished},
                 acts::let_consumer_start),
-    disturbance(Action::slow, "slow", "slow the broker down", "slow responses", kafka_request,
+    disturbance(Action::slow, "slow", "cause a delay", "slow responses", any_request,
                 acts::slow_down, slow_response, {lets_input_flow}),
     disturbance(Action::timeout, "timeout", "stall until the client times out", "timeouts",
                 kafka_request, acts::stall, timeout_expired, {lets_input_flow}),

@@ -6,6 +6,30 @@ namespace fencepost::check {
 using namespace std::chrono_literals;
 using protocol::ApiKey;
 
+namespace {
+
+// Returns how long the client has waited, if it gave up before the limit.
+std::optional<Duration> hold_call(Strike& it, Duration limit) {
+  const SharedEntry call = it.trap.held();
+  const Instant start = it.bed.gateway().now();
+  const bool has_given_up =
+      it.bed.hold_for(limit, [&] { return call->is_closed || call->call.is_abandoned; });
+  if (has_given_up) it.bed.gateway().disconnect(call);
+  it.trap.release();
+  return has_given_up ? std::optional(it.bed.gateway().now() - start) : std::nullopt;
+}
+
+// The call is meant to succeed. So if the client times out, its next call takes a little less time.
+bool slow_down_call(Strike& it) {
+  const std::optional<Duration> timeout = hold_call(it, it.bed.setup().options.stall_limit());
+  it.bed.set_flow(false);
+  if (timeout && it.trap.spring(it.fault, true)) hold_call(it, *timeout * 8 / 10);
+  it.bed.note_completed("the delay ends");
+  return true;
+}
+
+}  // namespace
+
 bool acts::respond_with_error(Strike& it) {
   if (it.fault.dependency_error != nullptr) return refuse_call(it, *it.fault.dependency_error);
   // An order can break only if a later write is on its way.
@@ -25,6 +49,7 @@ bool acts::disconnect(Strike& it) {
 }
 
 bool acts::slow_down(Strike& it) {
+  if (it.fault.is_slow_call()) return slow_down_call(it);
   it.trap.release();
   for (int round = 0; round < 3; ++round) {
     it.trap.set_stalling(true);

@@ -18,13 +18,6 @@ bool is_plain_text(std::string text) {
   return escape_controls(text) == text;
 }
 
-std::string shortened(const Nullable& bytes, std::size_t shown_bytes = 80) {
-  std::string text = !bytes ? "null" : is_plain_text(*bytes) ? *bytes : readable(as_bytes(*bytes));
-  if (text.size() > shown_bytes)
-    text = text.substr(0, utf8_size(text.substr(0, shown_bytes))) + "...";
-  return escape_controls(text);
-}
-
 Finding loss_of(TopicRecord record) {
   record.offset = -1;
   return {Harm::lost, std::move(record)};
@@ -136,6 +129,13 @@ Findings compare_last_values(const RecordList& expected, const RecordList& actua
 
 }  // namespace
 
+std::string shortened(const Nullable& bytes, std::size_t shown_bytes) {
+  std::string text = !bytes ? "null" : is_plain_text(*bytes) ? *bytes : readable(as_bytes(*bytes));
+  if (text.size() > shown_bytes)
+    text = text.substr(0, utf8_size(text.substr(0, shown_bytes))) + "...";
+  return escape_controls(text);
+}
+
 RecordsByKey group_by_key(const RecordList& records) {
   RecordsByKey groups;
   for (const TopicRecord& record : records) groups[record.payload.key].push_back(&record);
@@ -154,7 +154,8 @@ bool is_marker_copy(const TopicRecord& record) {
 bool is_irreparable(const Finding& finding) {
   // Unlike a record, a row can still be updated or deleted.
   if (concerns_row(finding)) return finding.harm == Harm::duplicated;
-  if (finding.harm == Harm::wrong_value) return finding.is_final;
+  if (finding.harm == Harm::wrong_value || finding.harm == Harm::wrong_header)
+    return finding.is_final;
   return finding.harm != Harm::lost && finding.harm != Harm::rejected;
 }
 
@@ -166,9 +167,10 @@ Findings compare_topic(const RecordList& expected, const RecordList& actual, Com
   if (has_read_aborted) {
     for (Finding& it : findings)
       if (it.harm != Harm::lost) it.harm = Harm::aborted;
-  } else if (comparison == Comparison::at_least_once) {
-    std::erase_if(findings, [](const Finding& it) {
-      return it.harm != Harm::lost && it.harm != Harm::wrong_value;
+  } else if (allows_repeats(comparison)) {
+    std::erase_if(findings, [comparison](const Finding& it) {
+      return it.harm == Harm::duplicated ||
+             (it.harm == Harm::unexpected && comparison == Comparison::no_loss);
     });
   }
   const bool needs_order = comparison == Comparison::exact || comparison == Comparison::copy;
@@ -183,6 +185,18 @@ Findings compare(const Expectation& expected, const Output& actual, bool has_rea
       findings.push_back(std::move(it));
   std::ranges::stable_sort(findings, {}, &Finding::harm);
   return findings;
+}
+
+Surpluses accepted_surplus(const Expectation& expected, const Output& actual) {
+  Surpluses surpluses;
+  for (const auto& [topic, comparison] : expected.comparisons)
+    if (allows_repeats(comparison) && actual.contains(topic))
+      for (const Finding& it : compare_counts(expected.output.at(topic), actual.at(topic))) {
+        if (it.harm == Harm::duplicated) ++surpluses[topic].repeats;
+        if (it.harm == Harm::unexpected && comparison == Comparison::no_loss)
+          ++surpluses[topic].new_values;
+      }
+  return surpluses;
 }
 
 std::string payload_text(const Payload& payload) {

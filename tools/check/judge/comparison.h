@@ -15,6 +15,7 @@ enum class Harm {
   unexpected,
   reordered,
   wrong_value,
+  wrong_header,
   rejected,
   hang,
   crash_loop,
@@ -33,7 +34,7 @@ struct Finding {
   std::string detail = {};  // "first at out-0@3"
   std::optional<Payload> overtaken = {};  // what was due in the place of this record
   std::set<std::string> found_in = {};    // the topics in which a lost record is instead
-  bool is_final = false;                  // a wrong value that no later record can replace
+  bool is_final = false;  // a wrong value or header that no later record can replace
 };
 using Findings = std::vector<Finding>;
 
@@ -51,7 +52,16 @@ struct Expectation {
   Output output;
   std::map<std::string, Comparison> comparisons;  // by topic; never automatic
   Output topics = {};                             // all that a fault-free run has left in Kafka
+  std::map<std::string, std::set<std::string>> headers = {};  // by topic, the names that count
 };
+
+// What a comparison has let pass, beyond the expected records.
+struct Surplus {
+  std::size_t repeats = 0;
+  std::size_t new_values = 0;
+};
+using Surpluses = std::map<std::string, Surplus>;  // by topic
+Surpluses accepted_surplus(const Expectation& expected, const Output& actual);
 
 using RecordsByKey = std::map<Nullable, std::vector<const TopicRecord*>>;
 RecordsByKey group_by_key(const RecordList& records);
@@ -62,6 +72,8 @@ Findings compare_topic(const RecordList& expected, const RecordList& actual, Com
 // Sorted by harm.
 Findings compare(const Expectation& expected, const Output& actual, bool has_read_aborted);
 
+// Shortened and safe to print.
+std::string shortened(const Nullable& bytes, std::size_t shown_bytes = 80);
 // "k1=100001", shortened and safe to print.
 std::string payload_text(const Payload& payload);
 // The same, or only the line for one that --observe printed.

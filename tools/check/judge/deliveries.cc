@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "tools/check/judge/headers.h"
 #include "tools/check/judge/wrong_values.h"
 
 namespace fencepost::check {
@@ -17,8 +18,9 @@ Findings DeliveryJudge::judge(const Output& compared, const Output& topics,
   name_overwritten(findings);
   if (options_.is_ordered && findings.empty())
     for (const auto& [topic, records] : expected_.output)
-      check_order(records, compared.at(topic), findings);
-  return findings;
+      if (allows_repeats(expected_.comparisons.at(topic)))
+        check_order(records, compared.at(topic), findings);
+  return findings.empty() ? compare_headers(expected_, compared) : findings;
 }
 
 bool DeliveryJudge::can_trace(const RecordList& records) const {

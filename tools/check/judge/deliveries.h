@@ -17,8 +17,8 @@ class DeliveryJudge {
   DeliveryJudge(const DeliveryJudge&) = delete;
   DeliveryJudge& operator=(const DeliveryJudge&) = delete;
 
-  // Does what compare() does, and applies --ordered and --dead-letter. `topics` is all that the run
-  // has left in Kafka.
+  // Does what compare() does, compares headers, and applies --ordered and --dead-letter. `topics`
+  // is all that the run has left in Kafka.
   [[nodiscard]] Findings judge(const Output& compared, const Output& topics,
                                bool has_read_aborted) const;
   // Whether the input record of every record is known, as --ordered needs for rows.

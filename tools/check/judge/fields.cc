@@ -18,11 +18,6 @@ constexpr int field_depth_max = 32;
 // Returns whether the member stays.
 using MemberFilter = std::function<bool(const std::string& path, std::string_view value)>;
 
-bool is_json_structure(std::string_view text) {
-  return (text.starts_with('{') || text.starts_with('[')) && json_extent(text) == text.size() &&
-         nlohmann::json::accept(text);
-}
-
 std::string filtered_json(std::string_view json, const std::string& prefix,
                           const MemberFilter& keeps, int depth) {
   if (depth > field_depth_max || (json.front() != '{' && json.front() != '['))
@@ -41,6 +36,11 @@ std::string filtered_json(std::string_view json, const std::string& prefix,
 }
 
 }  // namespace
+
+bool is_json_structure(std::string_view text) {
+  return (text.starts_with('{') || text.starts_with('[')) && json_extent(text) == text.size() &&
+         nlohmann::json::accept(text);
+}
 
 Nullable without_fields(const Nullable& value, const std::vector<std::string>& patterns) {
   if (patterns.empty() || !value || !is_json_structure(trimmed(*value))) return value;

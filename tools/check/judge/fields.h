@@ -6,6 +6,9 @@
 
 namespace fencepost::check {
 
+// Whether the whole text is one JSON object or array.
+bool is_json_structure(std::string_view text);
+
 // Removes the members whose paths match a glob pattern, sorts the others and drops blanks. Numbers
 // stay as they are written. A value stays whole if it is no JSON object or array, or if there is no
 // pattern.

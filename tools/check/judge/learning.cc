@@ -7,6 +7,7 @@
 #include "protocol/base/terminal_text.h"
 #include "protocol/base/text.h"
 #include "tools/check/judge/fields.h"
+#include "tools/check/judge/headers.h"
 #include "tools/check/judge/provenance.h"
 
 namespace fencepost::check {
@@ -47,8 +48,10 @@ std::string advice_on_unstable_values(const RecordList& first, const RecordList&
   const std::size_t count = found.paths.size() + found.word_numbers.size();
   const bool is_telling = found.has_stable_field && count > 0 && count <= named_fields_max;
   if (first.size() == second.size() && count == 0)
-    return "the values are the same, but not their keys or their order; judge the output with "
-           "--verify";
+    return "the values are the same, but not their keys or their order; if the keys are random "
+           "ids, "
+           "add --ignore-key " +
+           first.front().partition.topic + ", and otherwise judge the output with --verify";
   if (first.size() != second.size())
     return "the runs got the same records in different batches; if the output may depend on that, "
            "judge it with --verify";
@@ -77,6 +80,7 @@ Result<TopicLesson> learn_topic(const RecordList& input, const RecordList& first
   const auto agree = [&](Comparison it) {
     return compare_topic(first, second, it).empty() && compare_topic(second, first, it).empty();
   };
+  if (requested == copy) return TopicLesson{copy, first};
   const Comparison strictest = requested == automatic ? exact : requested;
   if (agree(strictest)) return TopicLesson{strictest, first};
 
@@ -99,7 +103,7 @@ Result<TopicLesson> learn_topic(const RecordList& input, const RecordList& first
   const bool has_one_topic = std::ranges::all_of(
       input, [&](const TopicRecord& it) { return it.partition.topic == input[0].partition.topic; });
   if (!is_table && has_one_topic && copied > 0.5 && !agree(any_order) && requested != last_value)
-    return TopicLesson{requested == at_least_once ? requested : any_order, distinct,
+    return TopicLesson{allows_repeats(requested) ? requested : any_order, distinct,
                        "in which input records they copied, or how often"};
 
   const Finding example =
@@ -115,39 +119,47 @@ Result<TopicLesson> learn_topic(const RecordList& input, const RecordList& first
 }  // namespace
 
 Result<Lesson> learn(const RecordList& input, const Output& first, const Output& second,
-                     Comparison requested) {
+                     const Comparisons& requested) {
   Lesson lesson;
   for (const auto& [topic, records] : first) {
     const bool is_observed = topic == observed_topic;
     // Lines have no keys, and so neither an order nor last values.
-    const Comparison wanted =
-        is_observed && requested != Comparison::at_least_once ? Comparison::any_order : requested;
+    const Comparison wanted = is_observed && !allows_repeats(requested.of(topic))
+                                  ? Comparison::any_order
+                                  : requested.of(topic);
     Result<TopicLesson> learned = learn_topic(input, records, second.at(topic), wanted);
     const std::string opening =
         "two fault-free runs differ " +
         (is_observed ? "in what --observe prints " : "on topic " + topic + " ");
     if (!learned) return invalid_argument(opening + learned.error().text);
     if (!learned->difference.empty()) lesson.notes.push_back(opening + learned->difference);
+    const HeaderNames headers = learn_headers(records, second.at(topic), learned->comparison);
+    if (!headers.varying.empty())
+      lesson.notes.push_back(opening + "in these headers, which are not compared: " +
+                             shortened(join(headers.varying, ", ")));
+    if (!headers.stable.empty()) lesson.expectation.headers[topic] = headers.stable;
     lesson.expectation.comparisons[topic] = learned->comparison;
     lesson.expectation.output[topic] = std::move(learned->expected);
   }
   return lesson;
 }
 
-void expect_copies(const RecordList& input, const std::vector<std::string>& topics,
-                   Expectation& expectation) {
+void expect_copies(const RecordList& input, const std::string& topic, Expectation& expectation) {
   std::map<TopicPartition, RecordList> partitions;
   for (const TopicRecord& record : input) partitions[record.partition].push_back(record);
-  for (const std::string& topic : topics) {
-    expectation.comparisons[topic] = Comparison::copy;
-    expectation.output[topic].clear();
-    // Input partitions stay apart, because a key has no order across them.
-    std::int32_t index = 0;
-    for (const auto& [source, records] : partitions) {
-      for (const TopicRecord& record : records)
-        expectation.output[topic].emplace_back(record).partition = {topic, index};
-      ++index;
+  std::multimap<Payload, std::vector<protocol::RecordHeader>> headers;
+  for (TopicRecord& it : std::exchange(expectation.output[topic], {}))
+    headers.emplace(it.payload, std::move(it.headers));
+  expectation.comparisons[topic] = Comparison::copy;
+  // Input partitions stay apart, because a key has no order across them.
+  std::int32_t index = 0;
+  for (const auto& [source, records] : partitions) {
+    for (const TopicRecord& record : records) {
+      TopicRecord& copy = expectation.output[topic].emplace_back(record);
+      copy.partition = {topic, index};
+      if (auto seen = headers.extract(record.payload)) copy.headers = std::move(seen.mapped());
     }
+    ++index;
   }
 }
 

@@ -15,11 +15,11 @@ struct Lesson {
 // If a run has plainly lost, duplicated or reordered records, it fails the returned expectation.
 // The error says how the runs differ when no comparison fits both.
 Result<Lesson> learn(const RecordList& input, const Output& first, const Output& second,
-                     Comparison requested);
+                     const Comparisons& requested);
 
-// For --compare copy: every output topic must have the records of the input.
-void expect_copies(const RecordList& input, const std::vector<std::string>& topics,
-                   Expectation& expectation);
+// For --compare copy: the topic must have the records of the input. They keep the headers that the
+// expectation has for them so far.
+void expect_copies(const RecordList& input, const std::string& topic, Expectation& expectation);
 
 // The records that a program never fetched, because it started at the end of the log.
 Findings skipped_input(const RecordList& first_wave, const Profile& profile);

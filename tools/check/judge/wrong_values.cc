@@ -80,7 +80,7 @@ void restate_topic(const std::string& topic, const Expectation& expected, const 
     if (std::ranges::count(own, Harm::wrong_value, &Finding::harm) == 0) continue;
     restated.insert(key);
     for (Finding& it : own) {
-      it.is_final = it.harm == Harm::wrong_value && comparison != Comparison::at_least_once;
+      it.is_final = it.harm == Harm::wrong_value && comparison != Comparison::no_loss;
       added.push_back(std::move(it));
     }
   }

@@ -39,6 +39,9 @@ struct Fault {
   const DependencyError* dependency_error = nullptr;  // in place of `error`
   bool operator==(const Fault&) const = default;
   [[nodiscard]] bool is_at_file() const { return point && point->dependency == file_target; }
+  [[nodiscard]] bool is_slow_call() const {
+    return action == Action::slow && point && !point->dependency.empty();
+  }
 };
 using Faults = std::vector<Fault>;
 

@@ -187,6 +187,7 @@ class Planner {
     add_at(chosen.front(), Action::freeze, Phase::after);
     add_at(chosen.back(), Action::freeze, Phase::before);
     add_at(chosen.front(), Action::outage, Phase::before);
+    add_at(chosen.front(), Action::slow, Phase::after);
     for (const RecurringExchange& it : chosen)
       for (const DependencyError* error :
            {&server_error, &gateway_timeout,
@@ -217,6 +218,7 @@ class Planner {
       for (const Phase phase : {Phase::before, Phase::after}) add_at(exchange, action, phase);
     for (const Action action : {Action::restart, Action::outage, Action::failing_restart})
       add_at(exchange, action, Phase::before);
+    add_at(exchange, Action::slow, Phase::after);
     for (const DependencyError* error : dependency_errors) {
       add_error_at(exchange, *error);
       if (error->can_last) add_error_at(exchange, *error, Action::refuse);

@@ -151,7 +151,7 @@ Faults draw_combination(const std::vector<Faults>& plan, Random& random) {
     }
     if (!trial.empty() && !strikes_at_startup(trial.front()) &&
         !has_action(trial, Action::late_duplicate) && !has_trait(trial, Trait::is_held) &&
-        !has_trait(trial.front().action, Trait::kills_repeatedly))
+        !trial.back().is_slow_call() && !has_trait(trial.front().action, Trait::kills_repeatedly))
       parts.push_back(std::move(trial));
   }
   Faults faults;

@@ -11,6 +11,8 @@
 
 namespace fencepost::check {
 
+using Placeholders = std::map<std::string, std::string>;
+
 struct Deployment {
   std::filesystem::path folder;  // for logs and scratch directories
   // {instance} of A and B. They are equal if B replaces A rather than sharing its work.
@@ -23,14 +25,17 @@ struct Deployment {
   // Lower-case letters, digits and underscores, so that it can name a database without quotes.
   [[nodiscard]] std::string run_name() const;
 
-  // Replaces {shared}, {run}, {port} and the placeholders of the dependencies in the command, and
-  // adds their values to its environment.
-  [[nodiscard]] tools::Launch program_launch(tools::Launch launch, const Addresses& proxied,
-                                             std::size_t instance = 0) const;
-  // The same for a shell command, which connects directly and gets the {port} of A. Its output goes
-  // to NAME.log.
-  [[nodiscard]] tools::Launch shell_launch(const std::string& name, std::string command) const;
+  // {shared}, {run}, {port} and those of the dependencies.
+  [[nodiscard]] Placeholders placeholders(const Addresses& addresses, std::size_t instance) const;
+  // For a shell command, which connects directly and gets the {port} of A. Its output goes to
+  // NAME.log.
+  [[nodiscard]] tools::Launch shell_launch(const std::string& name,
+                                           const std::string& command) const;
 };
+
+// "${run}" is a variable of the user's shell or framework, and stays.
+std::string filled_in(std::string_view text, const Placeholders& values);
+void add_variables(tools::Launch& launch, const Placeholders& values);
 
 // "FENCEPOST_DB_HOST" for "db.host".
 std::string variable_for(std::string_view placeholder);

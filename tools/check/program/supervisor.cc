@@ -6,6 +6,8 @@
 #include <cstdlib>
 #include <fstream>
 
+#include "tools/check/files.h"
+
 namespace fencepost::check {
 
 using namespace std::chrono_literals;
@@ -18,12 +20,6 @@ constexpr Duration rerun_interval = 500ms;   // after an exit with 0
 constexpr Duration usage_interval = 1s;
 constexpr Duration step_max = 200ms;
 constexpr double clock_rate_min = 0.05;
-
-void substitute(std::string& text, std::string_view placeholder, const std::string& value) {
-  for (std::size_t at = 0; (at = text.find(placeholder, at)) != std::string::npos;
-       at += value.size())
-    text.replace(at, placeholder.size(), value);
-}
 
 char letter_of(Slot slot) {
   return slot == Slot::a ? 'A' : 'B';
@@ -137,16 +133,18 @@ Result<void> Supervisor::launch(Slot slot) {
                  {"JAVA_TOOL_OPTIONS", java_tool_options(scratch, deployment_.class_archive,
                                                          std::getenv("JAVA_TOOL_OPTIONS"))}},
                 log_file(slot)};
-  for (std::string& argument : launch.command) {
-    substitute(argument, "{bootstrap}", gateway_.bootstrap(slot));
-    substitute(argument, "{instance}", id);
-    substitute(argument, "{dir}", scratch);
-  }
+  const Addresses& proxied = gateway_.dependencies().addresses(slot);
+  const auto index = static_cast<std::size_t>(slot);
+  Placeholders values = deployment_.placeholders(proxied, index);
+  add_variables(launch, values);
+  values.insert({{"bootstrap", gateway_.bootstrap(slot)}, {"instance", id}, {"dir", scratch}});
+  for (std::string& argument : launch.command) argument = filled_in(argument, values);
+  for (const auto& [name, text] : options_.templates)
+    if (Result<void> saved = save_file(scratch_folder(slot) / name, filled_in(text, values));
+        !saved)
+      return saved;
   gateway_.assign(slot, instance.name);
-  Result<std::unique_ptr<Process>> started = Process::start(
-      deployment_.program_launch(std::move(launch), gateway_.dependencies().addresses(slot),
-                                 static_cast<std::size_t>(slot)),
-      watchdog_);
+  Result<std::unique_ptr<Process>> started = Process::start(launch, watchdog_);
   if (!started) return started.error();
   instance.process = std::move(*started);
   instance.start_at = now_;

@@ -13,9 +13,9 @@ namespace {
 using nlohmann::ordered_json;
 
 ordered_json finding_json(const Finding& finding) {
-  constexpr std::array kinds{"aborted",    "lost",        "duplicated", "unexpected",
-                             "reordered",  "wrong_value", "rejected",   "hang",
-                             "crash_loop", "hang",        "hang",       "uncommitted"};
+  constexpr std::array kinds{
+      "aborted",  "lost", "duplicated", "unexpected", "reordered", "wrong_value", "wrong_header",
+      "rejected", "hang", "crash_loop", "hang",       "hang",      "uncommitted"};
   ordered_json object{{"kind", kinds.at(static_cast<std::size_t>(finding.harm))}};
   if (concerns_record(finding.harm)) object["record"] = record_json(finding.record);
   if (!finding.detail.empty()) object["detail"] = finding.detail;
@@ -51,6 +51,8 @@ ordered_json trial_json(const TrialResult& trial) {
                         {"overtaken_by", it->overtakers}};
     if (!it->sent_to.empty()) object["poison"]["sent_to"] = it->sent_to;
   }
+  for (const auto& [topic, it] : trial.surplus)
+    object["surplus"][topic] = {{"repeats", it.repeats}, {"new_values", it.new_values}};
   if (trial.dead_letters > 0) object["dead_letters"] = trial.dead_letters;
   if (trial.replay.empty()) return object;
   object["summary"] = trial_summary(trial);
@@ -94,13 +96,14 @@ std::string json_report(const CheckResult& result, const Options& options) {
   if (result.verdict == Status::inconclusive) object["reason"] = result.reason;
   if (!result.kafka_version.empty()) object["kafka"] = result.kafka_version;
   if (result.dead_letters) object["dead_letters"] = *result.dead_letters;
-  const auto& [output, comparisons, topics] = result.expectation;
+  const auto& [output, comparisons, topics, headers] = result.expectation;
   for (const auto& [topic, records] : output)
     object["outputs"][topic] = {
         {"records", records.size()},
         {"comparison", comparisons.empty()
                            ? "verify"
                            : comparison_names.at(static_cast<std::size_t>(comparisons.at(topic)))}};
+  for (const auto& [topic, names] : headers) object["outputs"][topic]["headers"] = names;
   for (const TrialResult& trial : result.trials) object["trials"].push_back(trial_json(trial));
   return escape_json_controls(object.dump(-1, ' ', false, ordered_json::error_handler_t::replace)) +
          "\n";

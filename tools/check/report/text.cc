@@ -5,6 +5,7 @@
 
 #include "protocol/base/terminal_text.h"
 #include "protocol/base/text.h"
+#include "tools/check/report/outputs.h"
 #include "tools/check/report/report.h"
 
 namespace fencepost::check {
@@ -41,10 +42,6 @@ std::vector<std::string> at_most(std::size_t count, std::vector<std::string> lin
   return lines;
 }
 
-std::string counted(std::size_t count, std::string_view noun) {
-  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
-}
-
 struct HarmWords {
   std::string_view label;
   std::string_view noun;
@@ -65,6 +62,8 @@ HarmWords record_words(Harm harm) {
       return {"Out of order", "key", "out of order"};
     case Harm::wrong_value:
       return {"Wrong value", "record", "with a wrong value"};
+    case Harm::wrong_header:
+      return {"Wrong header", "record", "with a wrong header"};
     case Harm::hang:
       return {"Hang", "", "the program hangs after the fault, in both attempts"};
     case Harm::crash_loop:
@@ -106,23 +105,6 @@ std::map<HarmKind, std::vector<std::string>> finding_lines(const Findings& findi
                           record.offset < 0 ? "is missing from" : "at", place_text(record),
                           detail.empty() ? "" : ", ", detail));
   return lines;
-}
-
-std::string_view comparison_text(Comparison comparison) {
-  switch (comparison) {
-    case Comparison::any_order:
-      return "each once, in any order";
-    case Comparison::last_value:
-      return "the last value per key";
-    case Comparison::at_least_once:
-      return "each at least once";
-    case Comparison::copy:
-      return "a copy of the input, in order per key";
-    case Comparison::automatic:
-    case Comparison::exact:
-      break;
-  }
-  return "each once, in order per key";
 }
 
 // Without `shown`, which has a section of its own.
@@ -201,19 +183,24 @@ std::string excused_text(const CheckResult& result, Status status, std::string_v
 }
 
 std::string compared_text(const CheckResult& result) {
-  std::vector<std::string> compared;
-  const auto& [output, comparisons, topics] = result.expectation;
-  for (const auto& [topic, records] : output)
-    compared.push_back(fmt::format(
-        "{} ({}{}): {}", topic == observed_topic ? "--observe" : topic,
-        counted(records.size(), topic == observed_topic ? "line" : "record"),
-        result.input_count == 0 ? "" : fmt::format(" from {} of input", result.input_count),
-        comparisons.empty() ? "by --verify" : comparison_text(comparisons.at(topic))));
-  if (result.is_ordered) compared.emplace_back("the order of each key's first deliveries");
-  std::string text = labelled("Compared", compared);
+  std::string text = labelled("Compared", compared_outputs(result));
+  if (result.verdict == Status::passed) text += labelled("Repeated", repeated_outputs(result));
   if (!result.kafka_version.empty())
     text += labelled("Cluster", {"real Kafka " + result.kafka_version});
   return text;
+}
+
+// The kill comes first if it explains a loss, because any trial can meet an early commit.
+std::string fault_text(const TrialResult& trial) {
+  const std::vector<std::string> planned = wrapped(describe(trial.injected));
+  if (trial.early_commit.empty()) return labelled("Fault", planned);
+  const std::string killed = labelled(
+      "Killed",
+      {"when it had committed past " + trial.early_commit + ", which it had yet to write"});
+  if (!std::ranges::contains(trial.findings, Harm::lost, &Finding::harm))
+    return labelled("Fault", planned) + killed;
+  return labelled("Fault", {"kill the program between a commit and a write that it covers"}) +
+         killed + labelled("In the trial", planned);
 }
 
 std::string closing_line(const CheckResult& result) {
@@ -245,10 +232,7 @@ std::string trial_summary(const TrialResult& trial) {
 }
 
 std::string trial_details(const TrialResult& trial) {
-  std::string text = labelled("Fault", wrapped(describe(trial.injected)));
-  if (!trial.early_commit.empty())
-    text += labelled("Killed", {"when it had committed past " + trial.early_commit +
-                                ", which it had yet to write"});
+  std::string text = fault_text(trial);
   if (trial.poisoned) text += labelled("Poison record", wrapped(describe(*trial.poisoned)));
   Faults missed = trial.faults;
   for (const Fault& it : trial.injected) missed.erase(std::ranges::find(missed, it));
@@ -273,8 +257,7 @@ std::string trial_details(const TrialResult& trial) {
 }
 
 std::string early_report(const TrialResult& trial) {
-  return "A trial has failed: " + trial_summary(trial) + "\n" +
-         labelled("Fault", wrapped(describe(trial.injected))) +
+  return "A trial has failed: " + trial_summary(trial) + "\n" + fault_text(trial) +
          (trial.diagnosis.is_shown ? labelled("Likely cause", wrapped(trial.diagnosis.text)) : "") +
          labelled("Replay", {trial.replay}) +
          "The check goes on; Ctrl-C prints the report at once.\n";

@@ -226,8 +226,9 @@ std::string stop_text(Stop reason, const Observer& observer, const std::string& 
     case Stop::exits_unconnected:
       return "the program never connected: it " + last_exit;
     case Stop::never_connects:
-      return "the program never connected; it must use BOOTSTRAP_SERVERS or {bootstrap}, without "
-             "TLS";
+      return "the program never connected within half of --timeout; if it takes longer to start, "
+             "raise --timeout, and otherwise make sure that it uses BOOTSTRAP_SERVERS or "
+             "{bootstrap}, without TLS";
     case Stop::crash_loop:
       return "the program never caught up: again and again it " + last_exit;
     case Stop::endless_output:

@@ -4,31 +4,36 @@
 
 #include <fstream>
 
+#include "protocol/base/text.h"
 #include "tools/check/files.h"
 #include "tools/check/judge/fields.h"
+#include "tools/check/judge/headers.h"
 #include "tools/check/program/shell_command.h"
 
 namespace fencepost::check {
 
 namespace {
 
-// JSON keeps its meaning with a blank for each line break. Other values must stay distinct.
+// JSON keeps its meaning with a blank for each line break. Other values can be restored exactly.
 std::string as_one_line(const std::string& value) {
-  const bool is_json = value.starts_with('{') || value.starts_with('[');
+  const bool is_json = is_json_structure(trimmed(value));
   std::string line;
   for (const char byte : value)
     if (byte == '\n')
       line += is_json ? " " : "\\n";
     else
-      line += byte;
-  return line + '\n';
+      line.append(byte == '\\' && !is_json ? 2 : 1, byte);
+  return line;
 }
 
 Result<void> filter_values(const RunSetup& setup, const std::string& topic, RecordList& records) {
   std::vector<std::string*> values;
   std::string lines;
   for (TopicRecord& it : records)
-    if (it.payload.value) lines += as_one_line(*values.emplace_back(&*it.payload.value));
+    if (it.payload.value) {
+      const std::string& value = *values.emplace_back(&*it.payload.value);
+      lines += (topic == observed_topic ? value : as_one_line(value)) + '\n';
+    }
   if (values.empty()) return {};
   const std::filesystem::path printed = setup.deployment.folder / "normalize.out";
   Launch launch = with_output_in(
@@ -53,9 +58,18 @@ Result<void> filter_values(const RunSetup& setup, const std::string& topic, Reco
 
 }  // namespace
 
+RecordList without_ignored(RecordList records, const std::string& topic, const Options& options) {
+  const bool ignores_key = options.ignores_key(topic);
+  for (TopicRecord& it : records) {
+    if (ignores_key) it.payload.key.reset();
+    remove_headers(it, options.ignored_headers);
+  }
+  return without_fields(std::move(records), options.ignored_fields);
+}
+
 Result<Output> normalize(const RunSetup& setup, Output output) {
   for (auto& [topic, records] : output) {
-    records = without_fields(std::move(records), setup.options.ignored_fields);
+    records = without_ignored(std::move(records), topic, setup.options);
     if (setup.options.normalize_command.empty()) continue;
     if (const Result<void> done = filter_values(setup, topic, records); !done) return done.error();
   }

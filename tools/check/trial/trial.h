@@ -13,6 +13,7 @@ struct Run {
   Output compared;  // of a fault-free run, or with `ended_after`: its output after --ignore-field
                     // and --normalize
   Findings findings;
+  Surpluses surplus;
   std::size_t dead_letters = 0;
   History history;
   Profile profile;

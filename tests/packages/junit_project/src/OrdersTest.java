@@ -79,7 +79,8 @@ class OrdersTest {
 
   @Test
   void readsOnlyCommittedRecords() throws Exception {
-    kafka.produce("orders", "Zoë", null);
+    kafka.produce("orders", "Zoë", null, Map.of("type", "new"));
+    assertEquals("new", kafka.records("orders").get(0).headers().get(0).value());
     try (var producer = beginTransaction()) {
       producer.send(PAID).get();
       assertEquals("Zoë", kafka.awaitRecords("orders", 1).get(0).key());
