@@ -194,11 +194,11 @@ TEST_CASE("each exchange gets four faults on both sides, and a quick check the b
   Options options = sink_options({"db=localhost:5432"}).value();
   options.only = {"*:db/*"};
   const std::vector<Faults> plan = plan_trials(options, profile);
-  CHECK(plan.size() == 35);
+  CHECK(plan.size() == 38);
   for (const Faults& it : plan) CHECK((parse_faults(name_of(it)).value() == it));
   options.is_quick = true;
   const std::vector<Faults> quick = plan_trials(options, profile);
-  CHECK(quick.size() == 15);
+  CHECK(quick.size() == 16);
   CHECK(name_of(quick.at(12)) == "outage:before:db/POST-/v1/a");
   CHECK(describe(quick.at(0)) ==
         "close the connection after db has handled COMMIT, so that the response is lost");

@@ -1,10 +1,11 @@
 """A relay with one habit that decides how its output must be compared. usage: outputs.py HABIT SETTINGS"""
 
+import contextlib
+import http.client
 import json
 import os
 import sys
 import time
-import urllib.request
 import uuid
 from pathlib import Path
 
@@ -24,8 +25,9 @@ def append(name, line):
 
 
 def call_api(value):
-    request = urllib.request.Request(f"http://{os.environ['FENCEPOST_API']}/rows/{SETTINGS['run']}", value + b" " + value + b"\n")
-    urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=2.5).read()
+    with contextlib.closing(http.client.HTTPConnection(os.environ["FENCEPOST_API"], timeout=2.5)) as api:
+        api.request("POST", f"/rows/{SETTINGS['run']}", value + b" " + value + b"\n")
+        api.getresponse().read()
 
 
 def output_for(record):
