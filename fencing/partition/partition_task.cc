@@ -183,6 +183,10 @@ asio::awaitable<bool> PartitionTask::take_over() {
   if (!attempt && !is_stopping()) after_failed_takeover(attempt.error(), cause);
   if (!attempt || !attempt->has_value() || is_abandoned_) co_return false;
   const TakenOver& taken = attempt->value();
+  if (const auto stored = parse_committed_state(taken.offset_metadata);
+      stored && !taken.is_input_recreated)
+    services_->topics.adopt_ruled_out(options_.owner.input.partition, stored->ruled_out);
+  if (fail_if_refused()) co_return false;
   folder_.resume(taken);
   schedule_.begin(taken, clock_.now());
   failures_.forget_if_overtaken();

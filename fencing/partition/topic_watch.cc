@@ -172,11 +172,15 @@ client::Task<PartitionCounts> TopicWatch::look_up() {
 }
 
 void TopicWatch::compare_partitioners(const GroupProgress& progress) {
-  std::vector<unsigned> committed;
-  committed.reserve(progress.partitions.size());
-  for (const GroupProgress::Partition& it : progress.partitions)
-    committed.push_back(it.state ? it.state->ruled_out : 0);
-  if (!refusal_) refusal_ = ruled_out_.merge(committed);
+  for (std::int32_t partition = 0; const GroupProgress::Partition& it : progress.partitions) {
+    const unsigned committed = it.state ? it.state->ruled_out : 0;
+    ruled_out_.note_seen(committed);
+    adopt_ruled_out(partition++, committed);
+  }
+}
+
+void TopicWatch::adopt_ruled_out(std::int32_t partition, unsigned committed) {
+  if (!refusal_) refusal_ = ruled_out_.adopt(partition, committed);
 }
 
 client::Task<void> TopicWatch::check_count(const Uuid& input_id, PartitionCounts counts,

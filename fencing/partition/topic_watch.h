@@ -63,6 +63,8 @@ class TopicWatch {
   // broker was asked since. Errors: refused with refusal(); stalled while brokers disagree; those
   // of a call.
   client::Task<void> confirm_partitions(std::string transactional_id, Instant folded_at);
+  // A new owner calls it before it replaces the partition's offset, so that no conflict is erased.
+  void adopt_ruled_out(std::int32_t partition, unsigned committed);
   // The group's offsets do not show state whose flush is still to commit.
   void note_state() { has_state_ = true; }
   // Set when the policy refuses partitions that were added to the input, a topic between stages is

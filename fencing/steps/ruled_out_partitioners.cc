@@ -23,21 +23,17 @@ std::string RuledOutPartitioners::witness_of(unsigned bit) const {
   return witnesses_.contains(bit) ? witnesses_.at(bit) : "";
 }
 
-std::optional<ProcessorEvent> RuledOutPartitioners::merge(std::span<const unsigned> committed) {
-  for (std::size_t partition = 0; is_shared_ && partition < committed.size(); ++partition) {
-    const unsigned bits = committed[partition] & all_;
-    const std::string witness = std::format("keys of the instance that had partition {}", partition);
-    seen_ |= bits;
-    if (add(bits, witness)) continue;
-    std::string text = "no one partitioner has placed the keys that have state";
-    for (unsigned bit = 1; const InputPartitioner& it : default_partitioners) {
-      text += std::format("; {} ({}) does not fit {}", it.name, it.default_of,
-                          (bits_ & bit) != 0 ? witness_of(bit) : witness);
-      bit <<= 1U;
-    }
-    return ProcessorEvent{EventCause::misplaced_key, text + placement_advice, EventAction::failed};
+std::optional<ProcessorEvent> RuledOutPartitioners::adopt(std::int32_t partition,
+                                                          unsigned committed) {
+  const std::string witness = std::format("keys of the instance that had partition {}", partition);
+  if (!is_shared_ || add(committed & all_, witness)) return std::nullopt;
+  std::string text = "no one partitioner has placed the keys that have state";
+  for (unsigned bit = 1; const InputPartitioner& it : default_partitioners) {
+    text += std::format("; {} ({}) does not fit {}", it.name, it.default_of,
+                        (bits_ & bit) != 0 ? witness_of(bit) : witness);
+    bit <<= 1U;
   }
-  return std::nullopt;
+  return ProcessorEvent{EventCause::misplaced_key, text + placement_advice, EventAction::failed};
 }
 
 }  // namespace fencepost::fencing

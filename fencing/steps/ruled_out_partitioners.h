@@ -6,7 +6,6 @@
 #include <map>
 #include <mutex>
 #include <optional>
-#include <span>
 #include <string>
 
 #include "fencing/task_options.h"
@@ -37,8 +36,10 @@ class RuledOutPartitioners {
   // Whether the offsets have to be read again. Of two instances that disagree, the later one to
   // find its own bits there finds the other's too.
   [[nodiscard]] bool has_unseen() const { return (to_commit() & ~seen_) != 0; }
-  // Takes what one OffsetFetch has shown, by partition. Returns why the Processor must stop, if so.
-  std::optional<ProcessorEvent> merge(std::span<const unsigned> committed);
+  // Call it with all that one OffsetFetch has shown.
+  void note_seen(unsigned committed) { seen_ |= committed; }
+  // Adds what is committed with a partition's offset. Returns why the Processor must stop, if so.
+  std::optional<ProcessorEvent> adopt(std::int32_t partition, unsigned committed);
 
  private:
   unsigned all_;

@@ -101,16 +101,15 @@ TEST_CASE("Two instances that each see one key notice that their partitioners di
   const int other = GENERATE(1, 2, 3);
   const Partitioner partitioner = GENERATE(java, librdkafka);
   world.produce({PlacementWorld::key_for({java}) + "=1"});
+  world.wait(GENERATE(0, 60));
   world.produce({PlacementWorld::key_for({partitioner}, other) + "=1"}, "in", other);
-  world.wait(70);
-  const bool has_stopped = world.host->result() || second.result();
-  CHECK(has_stopped == (partitioner != java));
+  // An instance that ends in time leaves the conflict to the next owner of its partitions.
+  world.wait(GENERATE(2, 70));
   second.stop();
-  const std::string first_error = world.stop();
-  const Result<void>& ended = second.result().value();
-  const std::string errors = first_error + (ended ? "" : ended.error().text);
-  CHECK(errors.contains("set input.partitioner=any") == has_stopped);
-  CHECK(world.process().empty() != has_stopped);
+  world.wait(20);
+  CHECK(world.host->result().has_value() == (partitioner != java));
+  CHECK(world.stop().contains("set input.partitioner=any") == (partitioner != java));
+  CHECK(world.process().empty() == (partitioner == java));
   world.options.settings.emplace_back("input.partitioner=any");
   CHECK(world.process().empty());
 }

@@ -72,12 +72,12 @@ Findings compare_headers(const Expectation& expected, const Output& actual) {
         const auto found = due.find(it->payload);
         const HeaderValues values = header_values(*it, name);
         if (found == due.end() || found->second.contains(values)) return false;
-        findings.push_back({.harm = Harm::wrong_header,
-                            .record = *it,
-                            .detail = std::format("header {} is {}, expected {}", shortened(name),
-                                                  header_text(values),
-                                                  header_text(*found->second.begin())),
-                            .is_final = comparison != Comparison::last_value});
+        findings.push_back(
+            {.harm = Harm::wrong_header,
+             .record = *it,
+             .detail = std::format("header {} is {}, expected {}", shortened(name),
+                                   header_text(values), header_text(*found->second.begin())),
+             .is_final = comparison != Comparison::last_value});
         return true;
       });
     }

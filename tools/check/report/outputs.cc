@@ -33,7 +33,7 @@ std::string output_name(const std::string& topic) {
 
 // Nothing if no passed trial has that kind of surplus.
 std::optional<std::string> largest_surplus(const CheckResult& result, const std::string& topic,
-                                           std::size_t Surplus::* kind, std::string_view noun) {
+                                           std::size_t Surplus::*kind, std::string_view noun) {
   const TrialResult* worst = nullptr;
   std::size_t most = 0;
   std::size_t trials = 0;
@@ -79,8 +79,9 @@ std::vector<std::string> repeated_outputs(const CheckResult& result) {
   for (const auto& [topic, comparison] : result.expectation.comparisons) {
     if (comparison == Comparison::last_value)
       lines.push_back(topic + ": unknown, because only last values are compared");
-    if (const auto line = largest_surplus(result, topic, &Surplus::repeats,
-                                          topic == observed_topic ? "repeated row" : "repeated record"))
+    if (const auto line =
+            largest_surplus(result, topic, &Surplus::repeats,
+                            topic == observed_topic ? "repeated row" : "repeated record"))
       lines.push_back(*line);
     if (const auto line = largest_surplus(result, topic, &Surplus::new_values, "unexpected value"))
       lines.push_back(*line);
