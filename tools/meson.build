@@ -108,6 +108,7 @@ command_parts = declare_dependency(dependencies: command_parts_dependencies,
     cpp_args: cold + (get_option('b_sanitize') == 'none' ? [] : ['-DFENCEPOST_SANITIZED']),
     dependencies: command_parts_dependencies, override_options: hardly_optimised))
 
+meson.get_compiler('cpp').has_header('toml++/toml.h', required: true)  # Debian: libtomlplusplus-dev
 tools_sources = []
 subdir('serve')
 tools_sources += files(
@@ -128,6 +129,7 @@ tools_sources += files(
   'commands/course.cc',
   'main.cc',
   'commands/help.cc',
+  'commands/options_file.cc',
   'commands/parse_arguments.cc',
   'commands/examples.cc',
   'commands/probe.cc',

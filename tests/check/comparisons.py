@@ -69,8 +69,8 @@ def test_a_slow_call_succeeds_after_one_that_timed_out():
 
 
 def test_a_file_of_options_is_replayed():
-    lines = ["\ufeff# A comment", 'input = "in"', 'output = ["out"]', 'template = "settings.json"', "quick = true", 'only = "restart"']
-    lines += ["""setup = 'test "$#" = 0, || true'""", f"program = {json.dumps(program('counts'))}"]
+    lines = ["\ufeff# A comment", 'input = "in"', 'output = [\n  "out",  # the only one\n]', 'template = "settings.json"', "quick = true", 'only = "restart"']
+    lines += ["""setup = '"test" "$#" = "0"'  # 0, 1""", f"program = {json.dumps(program('counts'))}"]
     Path("check.toml").write_text("\r\n".join(lines))
     trial = json.loads(run([FENCEPOST, "check", "--options", "check.toml", "--json", *KILL.split()], 1))["trials"][0]
     assert trial["replay"].endswith(f" check --options check.toml {KILL}"), trial["replay"]
@@ -87,7 +87,14 @@ def test_wrong_usage_names_the_cause():
         ("--options nothing", "--options"),
     ]:
         assert cause in check(options, ["true"], 2)
-    for line, cause in [("inptu = 1", "no option of check"), ("observe = cat rows", "takes one value"), ("[check]\nquick = true", "no option")]:
+    for line, cause in [
+        ("\ninptu = 1", "line 2: 'inptu' is no option; did you mean input"),
+        ("observe = cat rows", "text needs quotes"),
+        ("hold = '1s'\nhold = '2s'", "line 2"),
+        ("[check]\nquick = true", "'check' is no option"),
+        ("quick = 'no'", "true or false"),
+        ("program = 'python3 app.py'", "a list of words"),
+    ]:
         Path("wrong.toml").write_text(line)
         assert cause in run([*CHECK, "--options", "wrong.toml", "--", "true"], 2)
 

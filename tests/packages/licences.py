@@ -37,7 +37,7 @@ def a_wheel_from_source_has_the_licence_and_the_notices(program: Path, work: Pat
         assert (wheel / folder / "LICENSE").read_bytes() == (ROOT / "LICENSE").read_bytes()
         text = (wheel / folder / "THIRD-PARTY-NOTICES").read_bytes().decode()
         sections = text.split("\n==== ")[1:]
-        for name in ["asio", "cli11", "fmt", "nlohmann", "robin.map", "codemirror", "marked"]:
+        for name in ["asio", "cli11", "fmt", "nlohmann", "robin.map", "tomlplusplus", "codemirror", "marked"]:
             # Debian's, conda-forge's or npm's name, in the section's first line.
             assert any(re.match(f".*{name}", it) and "Copyright" in it for it in sections), name
         for name in re.findall(r"/usr/share/common-licenses/([\w.-]*\w)", text):

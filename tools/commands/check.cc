@@ -4,9 +4,7 @@
 
 #include <cerrno>
 #include <set>
-#include <sstream>
 
-#include "client/text/text_file.h"
 #include "minibroker/server/wall_clock.h"
 #include "tools/check/arguments.h"
 #include "tools/check/checker.h"
@@ -15,6 +13,7 @@
 #include "tools/cli/complain.h"
 #include "tools/cli/exit_code.h"
 #include "tools/cli/output_file.h"
+#include "tools/commands/options_file.h"
 
 namespace fencepost::tools {
 
@@ -100,30 +99,6 @@ Result<int> run_check_command(const CheckCommand& command) {
   progress.clear();
   if (!result) return result.error();
   return publish_check(command, *options, *result);
-}
-
-// CLI11 reads such a file by itself only for the main command. An option on the command line
-// replaces that of the file.
-void read_options_file(CLI::App& app, const std::string& path, CheckCommand& command) {
-  const Result<std::string> bytes = client::read_setting_file(path, "--options");
-  if (!bytes) throw CLI::FileError(bytes.error().text);
-  const std::string text = client::plain_lines(*bytes);
-  if (const Result<void> valid = client::check_utf8(text); !valid)
-    throw CLI::FileError("--options: " + valid.error().text);
-  std::istringstream lines(text);
-  // Older releases of CLI11 would cut a quoted command at a '#'.
-  for (const CLI::ConfigItem& it : CLI::ConfigTOML().comment('\0')->from_config(lines)) {
-    const std::string name = it.fullname();
-    CLI::Option* option = app.get_option_no_throw(name == "program" ? name : "--" + name);
-    if (option == nullptr || name == "options")
-      throw CLI::FileError("--options: " + client::quoted_value(name) + " is no option of check");
-    if (option->count() > 0 && !command.from_file.contains(option)) continue;
-    if (it.inputs.size() > 1 && option->get_items_expected_max() <= 1)
-      throw CLI::FileError("--options: " + name +
-                           " takes one value; put it in quotes, and a comment on its own line");
-    command.from_file.insert(option);
-    option->add_result(it.inputs);
-  }
 }
 
 std::vector<std::string> check_replay_prefix(const CLI::App& app, const CheckCommand& command) {
@@ -258,8 +233,13 @@ void add_check(CLI::App& app, int& exit_code) {
   // First, because CLI11 evaluates the options in this order.
   sub->add_option_function<std::string>(
          "--options",
-         [command, sub](const std::string& path) { read_options_file(*sub, path, *command); },
-         "File with options and the program, in lines such as input = \"orders\"")
+         [command, sub](const std::string& path) {
+           Result<std::set<const CLI::Option*>> filled = read_options_file(*sub, path);
+           if (!filled) throw CLI::FileError(filled.error().text);
+           command->from_file = std::move(*filled);
+         },
+         "TOML file with options and the program, in lines such as input = \"orders\"")
+      ->configurable(false)
       ->type_name("FILE")
       ->group(check_common_group);
   // With extra arguments allowed instead, CLI11 would split an argument such as "[1,2]".

@@ -164,13 +164,15 @@ Diagnosis diagnose(const Violation& violation) {
                          findings,          violation.history,    violation.topics};
   const std::vector<Journey> journeys = follow(chosen);
   if (findings.front().harm == Harm::wrong_header)
-    return with_story({unknown_cause,
-                       "The cause is unknown. If that header may differ after a fault, as a count "
-                       "of attempts does, name it with --ignore-header.",
-                       "",
-                       {},
-                       false},
-                      journeys.front());
+    return with_story(
+        {unknown_cause,
+         "The cause is unknown. A retry or a restart may build the record in another way. "
+         "Only if that header is meant to change, as a count of attempts is, name it with "
+         "--ignore-header.",
+         "",
+         {},
+         false},
+        journeys.front());
   for (const CauseRule& rule : cause_rules)
     for (const Journey& journey : journeys)
       if (const Cause cause = rule.explain(journey))

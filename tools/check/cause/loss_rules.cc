@@ -331,9 +331,10 @@ Cause rules::offsets_before_effect(const Journey& it) {
   const Handoff* failure = passed_failure(it);
   if (failure == nullptr || !failure->is_call() || ignored_call(it)) return std::nullopt;
   return Explanation{
-      fmt::format("The offset was committed before {} had succeeded. Commit an offset only after "
-                  "the writes of that record and all earlier ones. Neither another worker nor the "
-                  "timer of enable.auto.commit=true may pass it.",
+      fmt::format("The offset was committed before {} had succeeded. The program may have given up "
+                  "at its own timeout, or another thread or the timer of enable.auto.commit=true "
+                  "may have committed. "
+                  "Commit an offset only after the writes of that record and all earlier ones.",
                   failure->target),
       {failure->entry}};
 }

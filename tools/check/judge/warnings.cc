@@ -80,6 +80,8 @@ std::vector<std::string> notes_on_coverage(const Profile& profile, const Options
   if (options.has_plain_input) notes.emplace_back("the input had no transactions (--plain-input)");
   if (!options.ignored_fields.empty())
     notes.push_back("these fields were not compared: " + join(options.ignored_fields, ", "));
+  if (!options.ignored_headers.empty())
+    notes.push_back("these headers were not compared: " + join(options.ignored_headers, ", "));
   if (!options.normalize_command.empty())
     notes.emplace_back("values were compared as --normalize prints them");
   if (profile.commits_from_checkpoint() && !options.is_source())

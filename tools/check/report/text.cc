@@ -190,14 +190,19 @@ std::string compared_text(const CheckResult& result) {
   return text;
 }
 
-// The kill comes first if it explains a loss, because any trial can meet an early commit.
+// Any trial can meet an early commit. So after a loss, the kill comes first, unless a planned fault
+// has struck a write too.
 std::string fault_text(const TrialResult& trial) {
   const std::vector<std::string> planned = wrapped(describe(trial.injected));
   if (trial.early_commit.empty()) return labelled("Fault", planned);
   const std::string killed = labelled(
       "Killed",
       {"when it had committed past " + trial.early_commit + ", which it had yet to write"});
-  if (!std::ranges::contains(trial.findings, Harm::lost, &Finding::harm))
+  const auto is_at_write = [](const Fault& it) {
+    return it.point && it.point->api == protocol::ApiKey::produce;
+  };
+  if (!std::ranges::contains(trial.findings, Harm::lost, &Finding::harm) ||
+      std::ranges::any_of(trial.injected, is_at_write))
     return labelled("Fault", planned) + killed;
   return labelled("Fault", {"kill the program between a commit and a write that it covers"}) +
          killed + labelled("In the trial", planned);
