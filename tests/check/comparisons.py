@@ -69,11 +69,12 @@ def test_a_slow_call_succeeds_after_one_that_timed_out():
 
 
 def test_a_file_of_options_is_replayed():
-    lines = ["\ufeff# A comment", 'input = "in"', 'output = [\n  "out",  # the only one\n]', 'template = "settings.json"', "quick = true", 'only = "restart"']
+    lines = ["\ufeff# A comment", 'input = "in"', 'output = [\n  "out",  # the only one\n]', 'template = "settings.json"', "quick = true", 'skip = "kill:*"']
     lines += ["""setup = '"test" "$#" = "0"'  # 0, 1""", f"program = {json.dumps(program('counts'))}"]
     Path("check.toml").write_text("\r\n".join(lines))
-    trial = json.loads(run([FENCEPOST, "check", "--options", "check.toml", "--json", *KILL.split()], 1))["trials"][0]
-    assert trial["replay"].endswith(f" check --options check.toml {KILL}"), trial["replay"]
+    given = f"--options check.toml --quick=false --skip cold {KILL}"
+    trial = json.loads(run([FENCEPOST, "check", "--json", *given.split()], 1))["trials"][0]
+    assert trial["replay"].endswith(f" check {given}"), trial["replay"]
     assert run(["bash", "-c", trial["replay"]], 1).startswith("FAIL")
 
 
@@ -84,14 +85,15 @@ def test_wrong_usage_names_the_cause():
         ("--ignore-key in", "name a topic of --output"),
         ("--ignore-key out --compare last-value", "needs the keys"),
         ("--template nothing", "--template"),
+        (f"--template {HERE}/meson.build", "has no placeholder"),
         ("--options nothing", "--options"),
     ]:
         assert cause in check(options, ["true"], 2)
     for line, cause in [
         ("\ninptu = 1", "line 2: 'inptu' is no option; did you mean input"),
-        ("observe = cat rows", "text needs quotes"),
+        ("observe = cat rows", "text needs straight quotes"),
         ("hold = '1s'\nhold = '2s'", "line 2"),
-        ("[check]\nquick = true", "'check' is no option"),
+        ("[check]\nquick = true", "no sections"),
         ("quick = 'no'", "true or false"),
         ("program = 'python3 app.py'", "a list of words"),
     ]:

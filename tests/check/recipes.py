@@ -45,7 +45,7 @@ def run_recipe(script):
             if prepared.returncode:
                 return prepared.returncode
             environment["PATH"] = f"{Path(prepared.stdout.strip()).parent}:{environment['PATH']}"
-        if "psql" in script:
+        if "PGPORT" in script:
             server = stack.enter_context(postgres.server())
             environment |= server | {"PATH": server["PATH"].partition(":")[0] + ":" + environment["PATH"]}
         folder = shutil.copytree(MANUAL.with_name("examples"), stack.enter_context(tempfile.TemporaryDirectory()), dirs_exist_ok=True)

@@ -205,10 +205,17 @@ Result<Comparisons> parse_comparisons(const std::vector<std::string>& texts,
   return comparisons;
 }
 
+// A template without a placeholder would send the program to its usual brokers and databases.
 Result<void> load_templates(const std::vector<std::string>& paths, Options& options) {
+  Placeholders known = Deployment().placeholders(options.dependencies, 0);
+  known.insert({{"bootstrap", ""}, {"instance", ""}, {"dir", ""}});
   for (const std::string& path : paths) {
     Result<std::string> text = client::read_setting_file(path, "--template");
     if (!text) return text.error();
+    if (filled_in(*text, known) == *text)
+      return invalid_argument("--template " + path +
+                              " has no placeholder; write {bootstrap} without a $, and do not save "
+                              "the file as UTF-16");
     if (!options.templates.emplace(std::filesystem::path(path).filename(), std::move(*text)).second)
       return invalid_argument("--template " + path + ": an earlier one has the same file name");
   }

@@ -19,7 +19,7 @@ namespace fencepost::tools {
 
 namespace {
 
-// A replay command repeats the options of these groups, but not --quick.
+// A replay command repeats the options of these groups.
 constexpr const char* check_common_group = "Common options";
 constexpr const char* check_setup_group = "Setup";
 
@@ -101,20 +101,27 @@ Result<int> run_check_command(const CheckCommand& command) {
   return publish_check(command, *options, *result);
 }
 
+// With a file of options, the selection of trials matters too, because it may replace the file's.
+bool is_replayed(const CLI::App& app, const CLI::Option& option) {
+  if (option.get_name() == "--quick" || option.get_name() == "--skip")
+    return app.count("--options") > 0;
+  return option.get_group() == check_setup_group || option.get_group() == check_common_group;
+}
+
 std::vector<std::string> check_replay_prefix(const CLI::App& app, const CheckCommand& command) {
   std::vector<std::string> words{program_invocation_name, "check"};
   for (const CLI::Option* option : app.get_options())
-    if (!command.from_file.contains(option) &&
-        (option->get_group() == check_setup_group ||
-         (option->get_group() == check_common_group && option->get_name() != "--quick")))
+    if (!command.from_file.contains(option) && is_replayed(app, *option))
       for (const std::string& value : option->results()) {
         words.push_back(option->get_name());
         if (option->get_name() == "--user")
           words.push_back(value.substr(0, value.find(':')) + ":***");
         else if (option->get_expected_max() > 0)
           words.push_back(value);
+        else if (value != "true")
+          words.back() += "=" + value;
       }
-  if (command.from_file.contains(app.get_option("--budget"))) words.emplace_back("--budget=0s");
+  if (app.count("--options") > 0 && app.count("--budget") > 0) words.emplace_back("--budget=0s");
   return words;
 }
 

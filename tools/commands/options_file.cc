@@ -61,11 +61,16 @@ Result<std::set<const CLI::Option*>> read_options_file(CLI::App& command, const 
   try {
     table = toml::parse(text);
   } catch (const toml::parse_error& error) {
-    return error_at(error.source(), std::format("this is not TOML, where text needs quotes and a "
-                                                "name comes once: {}", error.description()));
+    return error_at(error.source(),
+                    std::format("this is not TOML, where text needs straight quotes and a "
+                                "name comes once: {}",
+                                error.description()));
   }
   std::set<const CLI::Option*> filled;
   for (const auto& [name, node] : table) {
+    if (node.is_table())
+      return error_at(name.source(),
+                      "there are no sections or tables; write each value as on the command line");
     const Result<CLI::Option*> option = option_named(command, name.str());
     if (!option) return error_at(name.source(), option.error().text);
     const Result<std::vector<std::string>> values = values_for(**option, node);

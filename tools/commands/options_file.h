@@ -1,5 +1,5 @@
-// Reads a command's options from a TOML file. CLI11's own reader misreads comments and quotes in the
-// release that Debian has, so only its options are used.
+// Reads a command's options from a TOML file. CLI11's own reader misreads comments and quotes in
+// the release that Debian has, so only its options are used.
 #pragma once
 
 #include <CLI/CLI.hpp>
