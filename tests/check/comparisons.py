@@ -5,6 +5,7 @@ import base64
 import json
 import os
 import re
+import shlex
 import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
@@ -74,7 +75,7 @@ def test_a_file_of_options_is_replayed():
     Path("check.toml").write_text("\r\n".join(lines))
     given = f"--options check.toml --quick=false --skip cold {KILL}"
     trial = json.loads(run([FENCEPOST, "check", "--json", *given.split()], 1))["trials"][0]
-    assert trial["replay"].endswith(f" check {given}"), trial["replay"]
+    assert shlex.split(trial["replay"])[2:] == given.split(), trial["replay"]
     assert run(["bash", "-c", trial["replay"]], 1).startswith("FAIL")
 
 
