@@ -40,7 +40,7 @@ def prelude(options):
 def run_recipe(script):
     environment = os.environ | {"PORT": str(postgres.free_port()), "no_proxy": "127.0.0.1"}
     with contextlib.ExitStack() as stack:
-        if "mvn" not in script:
+        if "javac" not in script:
             prepared = subprocess.run([HERE / "prepare", "postgres"], stdout=subprocess.PIPE, text=True, check=False)
             if prepared.returncode:
                 return prepared.returncode
