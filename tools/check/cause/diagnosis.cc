@@ -146,10 +146,8 @@ std::optional<Diagnosis> evident_cause(const Finding& finding) {
   return Diagnosis{
       "markers-delivered",
       "The output has a copy of a transaction marker, which the client library may have handed "
-      "over "
-      "as a record. Use a "
-      "version that drops control batches. If no transactional producer ever writes to your input, "
-      "add --plain-input.",
+      "over as a record. Use a version that drops control batches. If no transactional producer "
+      "ever writes to your input, add --plain-input.",
       ""};
 }
 

@@ -47,8 +47,7 @@ Cause rules::late_end_txn(const Journey& it) {
   if (!is_kafka_hole(it.run->faults, it.run->options, it.run->fault_free)) return std::nullopt;
   return Explanation{
       "Without KIP-890, a producer keeps its epoch between transactions, so a late EndTxn can end "
-      "the "
-      "next one. The remedy is a client with EndTxn v5 and transaction.version=2."};
+      "the next one. The remedy is a client with EndTxn v5 and transaction.version=2."};
 }
 
 Cause rules::read_uncommitted(const Journey& it) {
@@ -142,9 +141,8 @@ Cause rules::offset_gaps(const Journey& it) {
     return std::nullopt;
   return Explanation{
       "The consumer may have lost its position in the compacted input, where offsets have gaps and "
-      "a batch "
-      "can be empty. Take each offset from its record, and continue after the last offset of the "
-      "batch."};
+      "a batch can be empty. Take each offset from its record, and continue after the last offset "
+      "of the batch."};
 }
 
 Cause rules::offset_off_by_one(const Journey& it) {

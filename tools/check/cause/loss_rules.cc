@@ -228,8 +228,7 @@ Cause rules::checkpoint_commit_refused(const Journey& it) {
   return Explanation{
       "The program's transactions have no offsets, so it may keep its position in a checkpoint. "
       "Kafka refused a commit, and the program went on without those records. If a checkpoint "
-      "covers "
-      "them, only an older one can bring them back. Set transaction.timeout.ms above the "
+      "covers them, only an older one can bring them back. Set transaction.timeout.ms above the "
       "checkpoint interval plus the longest outage, and treat a refused commit as a loss.",
       {refused}};
 }
@@ -292,8 +291,8 @@ Cause rules::dropped_rest_of_poll(const Journey& it) {
   return Explanation{
       fmt::format(
           "The program may have dropped the rest of the poll. After {}, it never sent or fetched "
-          "this "
-          "record, and later committed past it. Retry every unwritten record in place, or seek "
+          "this record, and later committed past it. Retry every unwritten record in place, or "
+          "seek "
           "back to the first one of every partition, also where no offset is committed yet{}. Or "
           "exit without committing; with enable.auto.commit=true, closing the consumer commits.",
           it.failed_neighbor

@@ -49,8 +49,7 @@ std::string advice_on_unstable_values(const RecordList& first, const RecordList&
   const bool is_telling = found.has_stable_field && count > 0 && count <= named_fields_max;
   if (first.size() == second.size() && count == 0)
     return "the values are the same, but not their keys or their order; if the keys are random "
-           "ids, "
-           "add --ignore-key " +
+           "ids, add --ignore-key " +
            first.front().partition.topic + ", and otherwise judge the output with --verify";
   if (first.size() != second.size())
     return "the runs got the same records in different batches; if the output may depend on that, "

@@ -186,10 +186,8 @@ bool zombie(const Scene& scene) {
 
 bool slow_response(const Scene& scene) {
   const Entry* it = scene.target();
-  return it != nullptr &&
-         (it->is_closed ||
-          it->delivered_at.value_or(it->at) - scene.strike().at >= milliseconds(1000) ||
-          scene.length() >= milliseconds(1000));
+  return it != nullptr && (it->is_closed || it->delivered_at.value_or(it->at) - scene.strike().at >=
+                                                milliseconds(1000));
 }
 
 bool timeout(const Scene& scene) {
