@@ -80,6 +80,19 @@ def findings_survive_a_kill_and_are_served_while_the_cluster_hangs(fencepost, fo
         assert exporter.end() == 0
 
 
+def groups_that_wait_on_purpose_do_not_page(fencepost, _folder):
+    with ClusterProcess(fencepost) as cluster:
+        client = WireClient(cluster.address)
+        client.create("t")
+        client.produce("t", [("k", "v")] * 10)
+        for group in "dr-billing", "retry-1h", "dead":
+            client.commit_offset(group, "t", 2)
+        exporter = Exporter(fencepost, cluster, *QUICK, "--stalled-after", "dr-.*=standby", "--stalled-after", "retry-.*=2h")
+        found = wait_for(lambda: exporter.samples("topic_stalled_partitions"))
+        assert [it.split('"')[1] for it in found] == ["dead"], found
+        assert len(exporter.samples("topic_lag")) == 3
+
+
 def a_topic_that_only_others_may_see_is_a_warning(fencepost, _folder):
     settings = ["authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "allow.everyone.if.no.acl.found=true"]
     with ClusterProcess(fencepost, *[f"--config={it}" for it in settings]) as cluster:
@@ -104,6 +117,9 @@ def wrong_options_are_refused_and_no_file_is_lost(fencepost, folder):
                 ("--http=x", 2, "HOST:PORT"), (f"--http={cluster.bootstrap}", 1, "cannot listen"),
                 ("--http=0 --prometheus", 2, "--prometheus"), ("--stalled-after=1m", 2, "--http"),
                 ("--http=0 --stalled-after=5", 2, "no unit"), ("--http=0 --stalled-after=5s", 2, "at least"),
+                ("--http=0 --stalled-after=g=never", 2, "REGEX=standby"), ("--http=0 --stalled-after=standby", 2, "REGEX=standby"),
+                ("--http=0 --stalled-after=[=1h", 2, "regular expression"), ("--http=0 --stalled-after==1h", 2, "name the groups"),
+                ("--http=0 --stalled-after=1h --stalled-after=2h", 2, "only one"),
                 ("--http=0 --watch=5m", 2, "at most"), (f"--http=0 --state-file={notes}", 2, "not a state file"),
                 (f"--http=0 --state-file={folder}", 2, "not a regular file"),
                 (f"--http=0 --state-file={folder}/missing/state", 1, "--state-file")]:
@@ -143,6 +159,6 @@ def series_are_few_and_memory_is_flat(fencepost, folder):
 if __name__ == "__main__":
     CASES = [series_are_few_and_memory_is_flat] if sys.argv[2:] else [
         findings_survive_a_kill_and_are_served_while_the_cluster_hangs, a_topic_that_only_others_may_see_is_a_warning,
-        wrong_options_are_refused_and_no_file_is_lost]
+        groups_that_wait_on_purpose_do_not_page, wrong_options_are_refused_and_no_file_is_lost]
     with tempfile.TemporaryDirectory() as scratch:
         cases.run([(it.__name__, it) for it in CASES], sys.argv[1], pathlib.Path(scratch))

@@ -80,7 +80,7 @@ def each_cause_of_lag_has_its_verdict(broker):
         assert (report["lastStableOffset"], report["highWatermark"]) == (10, 10), report
     assert broker.probe("causes", 2000, code=1)["value"].endswith("beyond its end")
     broker.delete_before("causes", 4)
-    report = broker.probe("causes", 1)
+    report = broker.probe("causes", 1, code=1)
     assert (report["verdict"], split(report)) == ("offset_out_of_range", [1, 2, 3, 3, 0]), report
 
 

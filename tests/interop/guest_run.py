@@ -164,6 +164,23 @@ def clean_outlasts_a_lost_terminal_or_pipe(host):
             wait_for(lambda: host.contents() == before, seconds=20)
 
 
+def every_guest_cleans_up_after_a_lost_terminal_or_pipe(host):
+    before = host.contents()
+    torture = "torture --duration=60s --workers=2 --events-per-second=50"
+    for words, number in [(torture, signal.SIGHUP), (torture, signal.SIGPIPE),
+                          ("bench experiments --runs=100", signal.SIGHUP), ("conform --programs=10000", signal.SIGHUP)]:
+        with tempfile.TemporaryDirectory() as folder, subprocess.Popen(
+                ["env", "--default-signal=HUP", f"TMPDIR={folder}", host.owner.fencepost, *words.split(), "--clean",
+                 "--bootstrap", host.owner.bootstrap], stdout=subprocess.PIPE) as guest:
+            wait_for(lambda: host.contents() != before)
+            if number == signal.SIGHUP:
+                guest.send_signal(number)
+            else:
+                guest.stdout.close()
+            assert guest.wait(timeout=120) >= 0, words
+        wait_for(lambda: host.contents() == before, seconds=20)
+
+
 def the_labs_run_under_one_prefix(host):
     before = host.contents()
     labs = sorted((ROOT / "scenarios").glob("[0-9]*.yaml" if host.is_real else "0[0-2]*.yaml"))
@@ -328,6 +345,7 @@ CASES = [
     offsets_outside_a_transaction_are_refused,
     clean_removes_transactions_members_groups_and_topics,
     clean_outlasts_a_lost_terminal_or_pipe,
+    every_guest_cleans_up_after_a_lost_terminal_or_pipe,
     the_labs_run_under_one_prefix,
     message_faults_act_on_the_actors,
     a_fault_rule_cannot_make_offsets_hang,

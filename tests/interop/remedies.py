@@ -7,7 +7,6 @@ With a version, the broker is a real one on PORT (default 21500) and the next po
 """
 import contextlib
 import os
-import shlex
 import shutil
 import subprocess
 import sys
@@ -30,8 +29,10 @@ class Operator(Broker):
                               capture_output=True, text=True, timeout=60, check=True)
         return [int(it) for it in done.stdout.split()]
 
-    def execute(self, command, topic=""):
-        script, *words = shlex.split(command.replace("${TOPIC:?}", topic).replace("--dry-run", "--execute"))
+    def execute(self, command, **variables):
+        printed = subprocess.check_output(["sh", "-c", "printf '%s\\n' " + command.replace("--dry-run", "--execute")],
+                                          env=variables, text=True)
+        script, *words = printed.splitlines()
         assert script == "kafka-consumer-groups.sh"
         done = subprocess.run([*self.java, "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand", *words],
                               capture_output=True, text=True, timeout=120, check=True)
@@ -51,13 +52,20 @@ def outside_the_log(it):
     for name, choice, expected in [("late", "reset", 800), ("skips", "skip", 0), ("restarts", None, 0)]:
         it.fill(name, 1000, 100)
         it.delete_before(name, 200)
-        report = it.probe(name)
+        report = it.probe(name, code=1)
         assert report["earliest"].startswith("reads 800 records") and report["latest"].startswith("skips 800"), report
-        assert report["reset command"] in it.first_advice(name)
+        assert report["reset command"] in it.first_advice(name, code=1)
         assert "auto.offset.reset=earliest" in report["retention"], report
         if choice:
             it.execute(report[f"{choice} command"])
         assert len(it.consume(name)) == expected
+    it.create("idle")
+    it.finish(it.begin("idle"), commits=True)
+    it.commit_offset("idle", "idle", 1)
+    it.delete_before("idle", 2)
+    it.probe("idle", code=1)
+    it.join("idle", "idle")
+    it.probe("idle")  # a running consumer has missed only the marker
 
 
 def beyond_the_end(it):
@@ -99,25 +107,34 @@ def no_offset(it):
 
 def no_group(it):
     it.fill("expired", 30)
-    it.execute(it.probe("expired", code=1)["reset command"], topic="expired")
+    it.execute(it.probe("expired", code=1)["reset command"], TOPIC="expired")
     assert len(it.consume("expired")) == 30
 
 
 def no_member(it):
     it.fill("down", 30, 10)
-    assert "start the consumer" in it.first_advice("down")
+    assert "start the consumer" in it.first_advice("down") and "standby" in it.first_advice("down")
     assert it.consume("down") == list(range(10, 30))
     assert it.probe("down")["verdict"] == "caught_up"
 
 
 def stuck(it):
-    it.fill("poison", 30, 10)
-    member = it.join("poison", "poison")
-    assert member in it.first_advice("poison", "--watch=1s", code=1)
-    it.leave("poison", member)
-    it.execute("kafka-consumer-groups.sh --reset-offsets --group poison --topic poison:0 --shift-by 1 "
-               f"--bootstrap-server {it.bootstrap} --dry-run")
-    assert it.consume("poison") == list(range(11, 30))
+    """The bad record is at offset 4. One consumer has committed each record before it, and the other nothing of its poll."""
+    for name, committed, first_unread in [("single", 3, 4), ("batch", 1, 2)]:
+        it.create(name, partitions=2)
+        for _ in range(5):
+            it.finish(it.begin(name), commits=True)
+        it.commit_offset(name, name, committed)
+        subprocess.run(["kcat", "-b", it.bootstrap, "-P", "-t", name, "-p", "1"], input=b"healthy\n", timeout=60, check=True)
+        it.commit_offset(name, name, 0, 1)
+        member = it.join(name, name)
+        advice = it.first_advice(name, "--watch=1s", code=1)
+        assert member in advice and f"the record at offset {first_unread}\n" in advice, advice
+        report = it.probe(name, None, "--watch=1s", code=1)
+        assert "up to and including OFFSET" in report["caution"], report
+        it.leave(name, member)
+        it.execute(report["command"], TOPIC=name, PARTITION="0", OFFSET="4")
+        assert sorted(it.consume(name)) == [0, 6, 8]
 
 
 def one_too_low(it):
@@ -147,9 +164,21 @@ def only_aborts(it):
     producer = it.begin("loop", 3)
     report = it.probe("loop", code=1)
     assert report["aborted"].startswith("the last 6 records, in 2 transactions"), report
+    assert report["aborted"].endswith("the producer loop"), report
     it.finish(producer, commits=True)
     assert it.consume("loop") == [9, 10, 11]
     assert "aborted" not in it.probe("loop")
+    # The same aborts are no finding once their producer commits on a topic that the group does not read.
+    it.fill("quiet", 1, 1)
+    it.create("busy")
+    for _ in range(2):
+        it.finish(producer := it.begin("quiet"), commits=False)
+    assert "aborted" in it.probe("quiet")
+    it.write(producer, "busy")
+    it.end(producer, commits=True)
+    assert "aborted" not in it.probe("quiet")
+    it.write(producer, "busy")  # its coordinator no longer shows the commit
+    assert "aborted" not in it.probe("quiet")
 
 
 def dead_producer(it):

@@ -155,6 +155,7 @@ int run(const ExperimentOptions& options) {
     return report_error("bench", checked.error());
   Result<std::unique_ptr<ClusterCommand>> command = ClusterCommand::make(options.cluster);
   if (!command) return report_error("bench", command.error());
+  (*command)->stop_on_hangup();
   const std::string name = "bench-" + std::to_string(to_timestamp((*command)->clock().now())) +
                            "-" + std::to_string(getpid());
   const std::string& prefix = options.guest.prefix;

@@ -1,6 +1,5 @@
 #include "tools/cli/cluster_command.h"
 
-#include <asio/signal_set.hpp>
 #include <asio/steady_timer.hpp>
 #include <csignal>
 #include <cstdio>
@@ -132,11 +131,23 @@ std::unique_ptr<client::ClusterClient> ClusterCommand::make_client() {
 }
 
 void ClusterCommand::listen_for_signals() {
-  auto signals = std::make_shared<asio::signal_set>(io_, SIGINT, SIGTERM);
-  signals->async_wait([this](const asio::error_code& error, int) {
-    if (!error) is_interrupted_ = true;
+  signals_.async_wait([this](const asio::error_code& error, int number) {
+    if (error) return;
+    const bool is_asked = number == SIGINT || number == SIGTERM;
+    if (is_asked && !first_asked_) first_asked_ = clock_.now();
+    if (!std::exchange(has_had_signal_, true) ||
+        (is_asked && clock_.now() > *first_asked_ + same_signal_time))
+      is_interrupted_ = true;
+    listen_for_signals();
   });
-  signals_ = signals;
+}
+
+void ClusterCommand::stop_on_hangup() {
+  for (const int number : {SIGHUP, SIGPIPE}) {
+    struct sigaction present = {};
+    sigaction(number, nullptr, &present);
+    if (present.sa_handler != SIG_IGN) signals_.add(number);
+  }
 }
 
 bool ClusterCommand::wait(Duration duration) {

@@ -5,6 +5,8 @@
 #include <asio/co_spawn.hpp>
 #include <asio/detached.hpp>
 #include <asio/io_context.hpp>
+#include <asio/signal_set.hpp>
+#include <csignal>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -86,11 +88,13 @@ class ClusterCommand {
     if (result.has_value()) return result;
     is_interrupted_ = false;
     on_interrupt();
-    wait_until([&result] { return result.has_value(); }, same_signal_time);
-    listen_for_signals();
     run_until([&result] { return result.has_value(); });
     return result;
   }
+
+  // For a command that has to clean up: a lost terminal or a closed pipe counts as a first signal,
+  // and never as a second one. They stay ignored if they are, as under nohup.
+  void stop_on_hangup();
 
   // Another client of the same cluster; it ends with this.
   std::unique_ptr<client::ClusterClient> make_client();
@@ -125,7 +129,9 @@ class ClusterCommand {
   ClusterAccess access_;
   std::unique_ptr<client::ClusterClient> cluster_;
   bool is_interrupted_ = false;
-  std::shared_ptr<void> signals_;
+  bool has_had_signal_ = false;
+  std::optional<Instant> first_asked_;  // by SIGINT or SIGTERM
+  asio::signal_set signals_{io_, SIGINT, SIGTERM};
 };
 
 // A line of a program that goes on, to be seen at once. Whatever becomes of it, as on a full disk,

@@ -8,7 +8,6 @@
 #include <asio/posix/stream_descriptor.hpp>
 #include <asio/read_until.hpp>
 #include <asio/redirect_error.hpp>
-#include <cstdio>
 #include <memory>
 #include <sstream>
 
@@ -101,8 +100,7 @@ asio::awaitable<std::string> measure(Measurements* measurements, std::string lin
 
 Task<void> answer_lines(Measurements* measurements, asio::posix::stream_descriptor* input) {
   Result<void> begun = co_await measurements->begin();
-  if (begun.ok()) fmt::print("{{\"ready\": true}}\n");
-  std::fflush(stdout);
+  if (begun.ok()) say(R"({"ready": true})");
   std::string buffer;
   while (begun.ok() && !measurements->is_stopping()) {
     asio::error_code failure;
@@ -113,8 +111,7 @@ Task<void> answer_lines(Measurements* measurements, asio::posix::stream_descript
     std::string line = buffer.substr(0, length - 1);
     buffer.erase(0, length);
     const std::string answer = co_await measure(measurements, std::move(line));
-    fmt::print("{}\n", answer);
-    std::fflush(stdout);
+    say(answer);
   }
   Result<void> left = co_await measurements->end();
   if (!begun) co_return begun.error();
@@ -124,6 +121,7 @@ Task<void> answer_lines(Measurements* measurements, asio::posix::stream_descript
 int run_contestant(const BenchOptions& options) {
   Result<std::unique_ptr<ClusterCommand>> command = ClusterCommand::make(options.cluster);
   if (!command) return report_error("bench", command.error());
+  (*command)->stop_on_hangup();
   for (const std::string& topic : {options.workload.input, options.workload.output})
     if (const auto exit_code = exit_if_missing(**command, "bench", {topic, 0})) return *exit_code;
   Workload workload = options.workload;

@@ -68,6 +68,7 @@ Result<std::unique_ptr<conform::Side>> connect(const ClusterOptions& options,
   Result<std::unique_ptr<ClusterCommand>> made = ClusterCommand::make(options);
   if (!made) return made.error();
   command = std::move(*made);
+  command->stop_on_hangup();
   return conform::make_cluster_side(*command);
 }
 
@@ -322,13 +323,14 @@ int run(ConformOptions options) {
   if (!made) return report_error("conform", made.error());
   const Sides& sides = **made;
   const Result<Outcome> outcome = play_all(options, sides);
+  // First, because a report that cannot be printed ends the command.
+  bool is_clean = remove_programs(sides.one_command.get(), *sides.one_side, options);
+  is_clean &= remove_programs(sides.other_command.get(), *sides.other_side, options);
   if (!outcome) return report_error("conform", outcome.error());
   std::string obstacle = sides.one_side->obstacle;
   if (obstacle.empty() && sides.other_command != nullptr) obstacle = sides.other_side->obstacle;
   const int exit_code = obstacle.empty() ? report(options, *outcome, sides.names)
                                          : report_error("conform", {ErrorKind::refused, obstacle});
-  bool is_clean = remove_programs(sides.one_command.get(), *sides.one_side, options);
-  is_clean &= remove_programs(sides.other_command.get(), *sides.other_side, options);
   return is_clean || exit_code != exit_held ? exit_code : exit_not_held;
 }
 

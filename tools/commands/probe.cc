@@ -310,8 +310,10 @@ void add_exporter_options(CLI::App& probe, txn::ExporterOptions& options) {
       ->needs(http);
   probe
       .add_option("--stalled-after", options.stalled_after,
-                  "Report records that have waited this long without progress")
-      ->capture_default_str()
+                  "Report records that have waited this long without progress (default: 10m). "
+                  "Repeat it as REGEX=DURATION or REGEX=standby for groups that wait on purpose")
+      ->type_name("[REGEX=]DURATION")
+      ->allow_extra_args(false)
       ->needs(http);
   probe
       .add_flag("--per-partition", options.is_per_partition,

@@ -447,6 +447,7 @@ int run(const TortureOptions& options) {
     return report_error("torture", invalid_argument("--duration: " + duration.error().text));
   Result<std::unique_ptr<ClusterCommand>> command = ClusterCommand::make(options.cluster);
   if (!command) return report_error("torture", command.error());
+  (*command)->stop_on_hangup();
   const std::string name = options.guest.prefix + "torture-" +
                            std::to_string(to_timestamp((*command)->clock().now())) + "-" +
                            std::to_string(getpid());

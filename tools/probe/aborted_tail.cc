@@ -22,13 +22,16 @@ void extend_tail(const client::FetchedBatches& fetched, std::int64_t end, Aborte
   for (std::size_t i = 0; i < kinds.size() && tail.end_offset < end; ++i) {
     const protocol::RecordBatchHeader& header = fetched.batches[i].header();
     tail.end_offset = header.last_offset() + 1;
-    const auto marker = protocol::read_marker(fetched.batches[i]);
-    if (kinds[i] == &client::LagCounts::aborted)
+    if (kinds[i] == &client::LagCounts::aborted) {
       tail.records += header.record_count;
-    else if (marker.ok() && marker->has_value() && (*marker)->type == protocol::ControlType::abort)
-      ++tail.transactions;
-    else
+    } else if (is_marker(fetched.batches[i], protocol::ControlType::abort)) {
+      tail.since_ms = tail.transactions++ > 0 ? tail.last_abort_ms : header.max_timestamp;
+      tail.last_abort_ms = header.max_timestamp;
+      tail.producer_id = header.producer_id;
+      tail.transactional_id.clear();
+    } else {
       tail = {tail.end_offset, tail.end_offset};
+    }
   }
 }
 
@@ -154,6 +157,11 @@ asio::awaitable<AbortedTails> TailSurvey::run() {
 }
 
 }  // namespace
+
+bool is_marker(const protocol::RecordBatchView& batch, protocol::ControlType type) {
+  const auto marker = protocol::read_marker(batch);
+  return marker.ok() && marker->has_value() && (*marker)->type == type;
+}
 
 asio::awaitable<AbortedTails> read_aborted_tails(client::ClusterClient& cluster,
                                                  std::map<TopicPartition, client::LogBounds> logs,

@@ -378,7 +378,7 @@ client::Task<void> report_blockers(client::ClusterClient& cluster, const Cluster
     }
     add_transaction_warnings(*connection, check.lag, check.advice);
     add_aborted_runs(*connection, check);
-    add_delivery_advice(check);
+    add_delivery_advice(*connection, check);
     check.resets = reset_advice(*connection, check);
   }
   co_await report_awaited_markers(cluster, checks);

@@ -36,6 +36,15 @@ FindingCause blocker_cause(const client::GroupBlocker& blocker) {
              : FindingCause::idle_transaction;
 }
 
+// A share group continues at the log start by itself. A running consumer that has read everything
+// stays before the last marker, until retention deletes that too.
+bool needs_reset(const GroupCheck& check, const client::PartitionLag& lag) {
+  if (lag.verdict != client::LagVerdict::offset_out_of_range || !lag.bounds) return false;
+  if (lag.committed_offset > lag.bounds->high_watermark) return true;
+  return !check.lag.share && !(lag.committed_offset == lag.bounds->high_watermark - 1 &&
+                               check.owners.contains(lag.partition));
+}
+
 // A partition that waits for replicas or for a transaction is not blamed on its consumer too.
 void add_group_findings(const GroupCheck& check, ProbeFindings& findings) {
   const std::string& group = check.description.group;
@@ -60,8 +69,7 @@ void add_group_findings(const GroupCheck& check, ProbeFindings& findings) {
       findings.insert({FindingCause::share_window_full, group, it.partition});
     else if (it.verdict == client::LagVerdict::only_aborts)
       findings.insert({FindingCause::only_aborts, group, it.partition});
-    else if (it.verdict == client::LagVerdict::offset_out_of_range && it.bounds &&
-             it.committed_offset > it.bounds->high_watermark)
+    else if (needs_reset(check, it))
       findings.insert({FindingCause::offset_out_of_range, group, it.partition});
     else if (is_stuck && it.verdict == client::LagVerdict::no_member)
       findings.insert({FindingCause::no_member, group, it.partition});

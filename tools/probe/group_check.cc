@@ -8,6 +8,7 @@
 #include "client/admin/partitions.h"
 #include "client/routing/explained.h"
 #include "tools/probe/abort_verdict.h"
+#include "tools/probe/aborting_producers.h"
 #include "tools/probe/group_watch.h"
 #include "tools/probe/replica_verdict.h"
 #include "tools/txn/replica_report.h"
@@ -299,6 +300,7 @@ client::Task<void> check_groups(client::ClusterClient& cluster, const GroupCheck
   client::ReadBudget rest{checks->budget.bytes_left};
   *options->tails = co_await read_aborted_tails(cluster, logs_that_may_only_abort(*checks),
                                                 options->tails.get(), &rest);
+  co_await judge_aborting_producers(cluster, checks, options->tails.get(), &rest);
   checks->budget.bytes_left = rest.bytes_left;
   surveyed = co_await survey_group_replicas(cluster, checks);
   checks->now_ms = to_timestamp(cluster.clock().wall_time());

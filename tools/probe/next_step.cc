@@ -1,7 +1,5 @@
 #include "tools/probe/next_step.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 #include <vector>
@@ -33,13 +31,6 @@ void take_rows(Table& table, const std::string& subject, Wanted is_wanted, Steps
   });
 }
 
-std::string stuck_advice(const GroupCheck& check, const client::PartitionLag& lag) {
-  const client::MemberDescription* owner = check.owner_of(lag.partition);
-  if (owner == nullptr) return "read the log of the consumer, which may keep failing on one record";
-  return fmt::format("read the log of {} at {}, which may keep failing on one record",
-                     owner->member_id, owner->client_host);
-}
-
 // For a verdict whose partition has no rows of advice.
 Steps usual_steps(const ClusterOptions& connection, const GroupCheck& check,
                   const GroupSummary& summary) {
@@ -47,10 +38,9 @@ Steps usual_steps(const ClusterOptions& connection, const GroupCheck& check,
   switch (summary.verdict) {
     case GroupVerdict::no_member:
       return advice(
-          "start the consumer, unless it uses assign() and so never joins. If it reads a topic "
+          "start the consumer, unless it uses assign() and so never joins, or this is a standby "
+          "cluster to which MirrorMaker copies the group's offsets. If the consumer reads a topic "
           "that is not listed here, give it auto.offset.reset=earliest first");
-    case GroupVerdict::stuck:
-      return advice(stuck_advice(check, *summary.worst));
     case GroupVerdict::rebalancing:
       return advice("check whether the members restart, or exceed max.poll.interval.ms");
     case GroupVerdict::falling_behind:
@@ -94,7 +84,8 @@ std::string take_next_step(const ClusterOptions& connection, GroupCheck& check) 
     take_rows(
         check.resets, "group " + check.description.group, [](auto&) { return true; }, steps);
   const auto is_step = [](const std::string& fact) {
-    return fact == "caution" || fact == "advice" || fact.starts_with("command");
+    return fact == "first unread" || fact == "caution" || fact == "advice" ||
+           fact.starts_with("command");
   };
   if (steps.empty() && summary.worst != nullptr)
     take_rows(check.advice, to_string(summary.worst->partition), is_step, steps);

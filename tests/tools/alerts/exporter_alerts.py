@@ -11,12 +11,10 @@ import json
 import math
 import os
 import random
-import re
 import shutil
 import subprocess
 import sys
 import tempfile
-import textwrap
 
 from prometheus import ROOT, STEP_MS, evaluate, samples_of, scrape
 
@@ -58,7 +56,10 @@ EVENTS = [
     ("share_window", 16, "critical", "share_window_full"),
     ("only_aborts", 16, "critical", "only_aborts"),
     ("offset_beyond_end", 11, "critical", "records_skipped|offset_out_of_range"),
-    ("expired_offsets", 22, "critical", "no_member"),
+    ("rollbacks", 17, "", ""),
+    ("expired_offsets", 25, "critical", "stuck|no_member"),
+    ("expired_consumer_group", 22, "critical", "stuck|no_member"),
+    ("expired_after_reset", 22, "critical", "no_member"),
     ("one_too_low", 17, "warning", "one_too_low"),
     ("protected_topic", 14, "warning", "missing_acl"),
     ("hidden_group", 23, "critical", "no_member|check_incomplete"),
@@ -161,7 +162,7 @@ def demands_of_losses(event, history, records):
 
 def cannot_tell_expiry(event, history):
     """Under ACLs, the user may not read offsets.retention.minutes."""
-    return event in ("deleted_group", "expired_offsets") and history["has_acls"]
+    return event.startswith(("deleted_group", "expired_")) and history["has_acls"]
 
 
 def judge(seed, program, event=None):
@@ -180,14 +181,14 @@ def judge(seed, program, event=None):
         causes += "|no_committed_offset"  # the group's members have left, and it shows no offset
     if cannot_tell_expiry(event, history):
         causes += "|records_skipped"
-        severity = ".*" if event == "expired_offsets" else severity
+        severity = ".*" if event.startswith("expired_") else severity
     runs, end, restart = history["runs"], history["end_ms"], history["onset_ms"] + minutes * MINUTE
     start = runs[0]["time_ms"]
     records = [Record(*(math.inf if it == -1 else it for it in row)) for row in history["records"]]
     assert any(it.read < end for it in records) != (causes == "no_committed_offset"), timeline(history)
     # Nobody has to read the records of a deleted group, which the alert may take until the end to notice.
     last_read = restart if event == "deleted_group" else end
-    if event == "expired_offsets" and cannot_tell_expiry(event, history):
+    if event.startswith("expired_") and cannot_tell_expiry(event, history):
         last_read = history["onset_ms"] + 13 * MINUTE
     queries = list(demands_of_reads(set(records), range(start, last_read, STEP_MS), restart))
     # The exporter cannot see these records, or that they were read, so it may only warn.
@@ -240,36 +241,17 @@ def targets_and_groups_are_told_apart(_):
     assert not complaint, complaint
 
 
-def the_manual_gives_groups_their_own_thresholds(_):
-    manual = (ROOT / "tools/probe/MONITORING.md").read_text()
-    last_line, rules = map(textwrap.dedent, re.findall(r"(?m)(?:^    .*\n)+", manual.split("## Other thresholds")[1])[:2])
-    shipped = (ROOT / "tools/probe/exporter-alerts.yml").read_text()
-    series = {}
-    for group in ["payments-eu", "nightly-report", "other"]:
-        labels = f'group="{group}",topic="t"'
-        series[f"fencepost_topic_stalled_seconds{{{labels}}}"] = "0+3600x30" if group == "nightly-report" else "0+30x30"
-        series[f'fencepost_topic_stalled_partitions{{{labels},cause="stuck",severity="critical"}}'] = "_x21 1x9"
-    queries = [(3 * MINUTE, 'ALERTS{group!=""}'), (4 * MINUTE, 'absent(ALERTS{group="payments-eu",severity="critical"})'),
-               (12 * MINUTE, 'ALERTS{group="nightly-report"}'), (12 * MINUTE, 'absent(ALERTS{group="other"})'),
-               (14 * MINUTE, 'absent(ALERTS{group="nightly-report",severity="warning"})'),
-               (14 * MINUTE, 'ALERTS{group="nightly-report",severity="critical"}')]
-    with tempfile.NamedTemporaryFile("w", suffix=".yml", buffering=1) as file:
-        file.write(shipped.replace(last_line.partition("{")[0] + "\n", last_line) + textwrap.indent(rules, " " * 6))
-        complaint = evaluate([{"series": name, "values": it} for name, it in series.items()], queries, file.name)
-    assert not complaint, complaint
-
-
 def main(program):
     if not shutil.which("promtool"):
         print("promtool is not installed")
         sys.exit(77)
     first = int(os.environ.get("FENCEPOST_SEED", "1"))
-    seeds = [*range(first, first + int(os.environ.get("HISTORIES", "8"))), *range(len(EVENTS) - 8, len(EVENTS))]
+    seeds = [*range(first, first + int(os.environ.get("HISTORIES", "8"))), *range(len(EVENTS) - 11, len(EVENTS))]
     drawn = [(it, os.environ.get("EVENT") or EVENTS[it % len(EVENTS)][0]) for it in seeds]
     drawn.append((134759795, "no_coordinator"))  # a complete listing lacks the group of an offline coordinator
     drawn.append((321816872, "under_min_isr"))  # a user who cannot see __consumer_offsets sees too few replicas elsewhere
     fixed = [a_stuck_transaction_pages_where_the_user_cannot_ask_its_coordinator,
-             targets_and_groups_are_told_apart, the_manual_gives_groups_their_own_thresholds]
+             targets_and_groups_are_told_apart]
     cases.run([(f"FENCEPOST_SEED={it} {event}", functools.partial(judge, it, event=event))
                for it, event in drawn] + [(it.__name__.replace("_", " "), it) for it in fixed], program)
 

@@ -14,9 +14,10 @@ void ExporterProcess::serve(const std::string& metrics, const std::string& remar
 asio::awaitable<void> ExporterProcess::check(tools::txn::GroupCheckOptions* options,
                                              nlohmann::json* runs) {
   const Instant next = world_.clock().now() + std::chrono::minutes(1);
+  const tools::txn::StallLimits limits;
   tools::txn::GroupChecks checks;
-  const Result<void> result = co_await check_and_remember(
-      clients_.back(), options, std::chrono::minutes(10), &groups_, &checks);
+  const Result<void> result =
+      co_await check_and_remember(clients_.back(), options, &limits, &groups_, &checks);
   serve(progress_metrics(groups_, checks) + problem_metrics(groups_, checks, result, true),
         result.ok() ? "" : result.error().text, *runs);
   co_await world_.clock().sleep_until(next);

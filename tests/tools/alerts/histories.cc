@@ -55,12 +55,11 @@ DrawnCluster draw_monitored_cluster(std::uint64_t seed, const std::string& event
   // A shorter timeout would end this incident by itself.
   if (event == "dead_producer" || event == "endless_transaction")
     settings.transaction_max_timeout = minutes(60);
-  if (event == "expired_offsets") {
+  if (event.starts_with("expired_")) {
     settings.offsets_retention_minutes = 14;
     settings.offsets_retention_check_interval = seconds(30);
   }
-  const bool is_shared = event.starts_with("share");
-  if (is_shared) {
+  if (event.starts_with("share") || event == "expired_consumer_group") {
     settings.era = minibroker::era_4_4();
     drawn.quirks = {};
   }
@@ -76,8 +75,7 @@ DrawnCluster draw_monitored_cluster(std::uint64_t seed, const std::string& event
 }
 
 // Kafka 2.8 lacks ListTransactions, and a proxy of that age hides it.
-bool lists_transactions(const DrawnCluster& drawn) {
-  constexpr protocol::ApiKey key = protocol::ApiKey::list_transactions;
+bool offers(const DrawnCluster& drawn, protocol::ApiKey key) {
   const auto cap = drawn.quirks.version_caps.find(key);
   return !drawn.settings.era.versions_of(key).is_empty() &&
          (cap == drawn.quirks.version_caps.end() || cap->second >= 0);
@@ -130,6 +128,11 @@ class MonitoredHistory : public LiveCluster {
       pipeline_.plan.joins = true;
     pipeline_.plan.commits_position =
         event == "only_aborts" && Random(drawn_.settings.seed, "position").below(2) == 0;
+    pipeline_.plan.has_consumer_protocol = event == "expired_consumer_group";
+    if (event == "expired_after_reset") pipeline_.plan.joins = true;
+    // A producer with a new id in each transaction leaves no sign of its commits.
+    if (event == "rollbacks") pipeline_.plan.changes_id = false;
+    if (event == "rollbacks") pipeline_.plan.commit_interval = seconds(chance(2) ? 6 : 45);
     if (event == "rejoining_consumer") options_.watch = seconds(35);
     // The real exporter does not pause between checks, so it sees the top of every loop.
     if (event == "restart_loop") options_.watch = seconds(55);
@@ -142,12 +145,12 @@ class MonitoredHistory : public LiveCluster {
     pass(seconds(20 + random_.below(30)));
     if (chance(2)) peek();
     // With --group, it is an incomplete check when Kafka deletes the empty group.
-    if (event == "early_crash" || event == "deleted_group" || event == "expired_offsets")
+    if (event == "early_crash" || event == "deleted_group" || event.starts_with("expired_"))
       options_.group.clear();
     if (event == "protected_topic") stop_consumer_after(minutes(2));
     // Only its state tells the exporter of a group that it may not see.
     exporter_.may_lose_state = rights_ == MonitorRights::all && !event.starts_with("hidden_") &&
-                               event != "expired_offsets";
+                               !event.starts_with("expired_");
     start(exporter_.run(servers_, monitor_login(), &options_, &runs_));
     pass(seconds(90 + random_.below(60)));
     const Instant onset = now();
@@ -171,7 +174,7 @@ class MonitoredHistory : public LiveCluster {
              rights_ == MonitorRights::unprotected || drawn_.acls != monitor_acls(rights_, false)},
             {"has_acls", !drawn_.acls.empty()},
             {"rights", to_string(rights_)},
-            {"lists_transactions", lists_transactions(drawn_)},
+            {"lists_transactions", offers(drawn_, protocol::ApiKey::list_transactions)},
             {"group", options_.group},
             {"records", record_fates()},
             {"runs", runs_}};
@@ -228,7 +231,10 @@ class MonitoredHistory : public LiveCluster {
         {"deleted_group", [this] { delete_dead_consumer(); }},
         {"only_aborts", [this] { pipeline_.aborts = true; }},
         {"offset_beyond_end", [this] { let_log_pass_offset(); }},
-        {"expired_offsets", [this] { pipeline_.consumer_fate = ConsumerFate::dies; }},
+        {"rollbacks", [this] { pipeline_.rolls_back = true; }},
+        {"expired_offsets", [this] { freeze_and_stop(); }},
+        {"expired_consumer_group", [this] { freeze_and_stop(); }},
+        {"expired_after_reset", [this] { reset_stopped_consumer(); }},
         {"one_too_low", [this] { commit_too_low_until_idle(); }},
         {"protected_topic", [] {}},
     };
@@ -323,6 +329,19 @@ class MonitoredHistory : public LiveCluster {
     pass(duration);
     pipeline_.consumer_fate = ConsumerFate::dies;
     pass(minutes(1));
+  }
+
+  // The last commit and the last member lie apart, and the type of the group says which counts.
+  void freeze_and_stop() {
+    pipeline_.consumer_fate = ConsumerFate::freezes;
+    stop_consumer_after(minutes(pipeline_.plan.has_consumer_protocol ? 8 : 3));
+  }
+
+  // This commit does not postpone the expiry in a classic group.
+  void reset_stopped_consumer() {
+    stop_consumer_after({});
+    pass(minutes(6));
+    CHECK(run(pipeline_.move_offset(0, pipeline_.position(0) + 1)));
   }
 
   std::int64_t end_of_log() { return brokers().partition("data", 0, 0).value().high_watermark; }

@@ -46,11 +46,14 @@ struct WatchedLog {
     checks.now_ms = to_timestamp(now);
     checks.ended = now;
     checks.gaps = gaps;
+    checks.offsets_retention_ms = retention_ms;
     if (!is_listed && gaps.empty()) checks.absent_groups.insert("g");
     if (is_listed) {
       GroupCheck& it = checks.groups.emplace_back();
-      it.description = {
-          .group = "g", .type = "consumer", .state = has_members ? "Stable" : "Empty"};
+      it.description = {.group = "g",
+                        .type = type,
+                        .protocol_type = protocol_type,
+                        .state = has_members ? "Stable" : "Empty"};
       for (int index = 0; index < partitions; ++index) {
         it.lag.partitions.push_back(lag_of(index));
         it.points[{"t", index}] = points;
@@ -67,7 +70,7 @@ struct WatchedLog {
       }
     }
     points.clear();
-    remember_check(checks, client::MetadataCache(), std::chrono::minutes(10), groups);
+    remember_check(checks, client::MetadataCache(), limits, groups);
     groups = decode_memories(encode_memories(groups)).value_or(GroupMemories());
     metrics = progress_metrics(groups, checks);
   }
@@ -101,6 +104,10 @@ struct WatchedLog {
   bool is_listed = true;
   bool is_deleted = false;  // but named by --group
   bool is_denied = false;
+  std::string type = "consumer";
+  std::string protocol_type = "consumer";
+  StallLimits limits = {};
+  std::optional<std::int64_t> retention_ms = {};
   std::vector<Error> gaps = {};
   Instant now{std::chrono::hours(1000)};
   std::vector<client::OffsetPoint> points = {};
@@ -359,6 +366,59 @@ TEST_CASE("A page outlasts the expiry of its offsets, until the group reads agai
   it.after(1);
   CHECK(it.topic().recent_loss.suspected == next - 100);
   CHECK(it.after(1, next == 100 ? 1 : 0).empty());
+}
+
+TEST_CASE("Offsets expire by the rule of the group's type, and are deleted before", "[exporter]") {
+  const std::string type = GENERATE("classic", "assign", "consumer", "streams", "share");
+  const bool was_classic = GENERATE(false, true);
+  const bool is_reset = GENERATE(false, true);
+  const int vanishes_at = GENERATE(70, 102, 132, 152);
+  CAPTURE(type, was_classic, is_reset, vanishes_at);
+  // The last commit is in minute 2, the last member leaves in 32, and an operator resets in 52.
+  WatchedLog it{.has_members = type != "assign", .retention_ms = 100 * 60'000};
+  const std::string last_type = type == "assign" ? "classic" : type;
+  it.type = was_classic ? "classic" : last_type;
+  if (type == "assign") it.protocol_type.clear();
+  it.after(2, 1);
+  it.after(20);
+  it.type = last_type;
+  it.after(10);
+  it.has_members = false;
+  it.after(19);
+  it.after(1, is_reset ? 1 : 0);
+  it.after(vanishes_at - 52);
+  it.is_listed = false;
+  const int expires_at = 100 + (type == "classic" ? 32 : is_reset ? 52 : 2);
+  const bool has_expired = type != "share" && vanishes_at >= expires_at;
+  CHECK(it.after(15) == (has_expired ? "offsets_expired pages" : ""));
+}
+
+StallLimits limits_of(const std::vector<std::string>& values) {
+  return StallLimits::parse(values, std::chrono::seconds(30)).value();
+}
+
+TEST_CASE("The first limit that names a group applies, also to its page", "[exporter]") {
+  WatchedLog it{.limits = limits_of({"other=1h", "gg=standby", "3m"})};
+  CHECK(it.after(5) == "stuck pages");
+  it.limits = limits_of({"3m", "[fg]=2h", "g=1m"});
+  forget_unwanted({}, it.limits, to_timestamp(it.now), it.groups);
+  CHECK(it.after(110).empty());
+  CHECK(it.after(10) == "stuck pages");
+}
+
+TEST_CASE("A standby group is judged only while it has members", "[exporter]") {
+  WatchedLog it{.has_members = false};
+  CHECK(it.after(12) == "stuck pages");
+  it.limits = limits_of({"g=standby"});
+  CHECK(it.after(1).empty());
+  it.start = 150;
+  CHECK(it.after(30).empty());
+  CHECK(it.metrics.find("lost_records{") == std::string::npos);
+  CHECK(it.metrics.find("fencepost_topic_lag{") != std::string::npos);
+  it.committed = 160;
+  it.has_members = true;
+  CHECK(it.after(9).empty());
+  CHECK(it.after(3) == "stuck pages");
 }
 
 TEST_CASE("The oldest unread record has an age only if that is known", "[exporter]") {

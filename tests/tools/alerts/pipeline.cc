@@ -79,14 +79,18 @@ asio::awaitable<bool> Pipeline::run_transaction(client::TransactionalSession* pr
   uncommitted_.clear();
   std::vector<TopicPartition> written(static_cast<std::size_t>(partitions));
   for (int index = 0; TopicPartition & it : written) it = {"data", index++};
+  if (rolls_back) {
+    aborts = commits % 3 == 0;
+    written = {{"data", aborts ? 1 : 0}};
+  }
   const ProducerStep add = [&](client::ProducerOverrides overrides) {
     return succeeds(producer->add_partitions_to_txn(written, overrides));
   };
   bool is_sound = true;
   if (producer->needs_add_partitions()) is_sound = co_await retry_step(clock, &add);
   do {
-    for (int index = 0; index < std::ssize(written) && is_sound; ++index)
-      is_sound = co_await write(producer, index);
+    for (const TopicPartition& it : written)
+      if (is_sound) is_sound = co_await write(producer, it.partition);
     if (!is_sound || producer_fate == ProducerFate::dies) co_return is_sound;
     const Instant next = clock.now() + plan.write_interval;
     co_await clock.sleep_until(ends_transactions ? std::min(end, next) : next);
@@ -140,11 +144,24 @@ asio::awaitable<void> Pipeline::stay_in_group(client::GroupMember& member) {
   if (has_joined) (void)co_await member.sync_group(overrides);
 }
 
+asio::awaitable<void> Pipeline::send_heartbeat() {
+  (void)co_await consuming_.refresh_metadata(consumer_member_.topics);
+  const auto beat = co_await consuming_.call_coordinator(
+      client::CoordinatorType::group, "g",
+      consumer_member_.heartbeat(consuming_, "g", consumer_member_.assignment));
+  if (beat.ok() && beat->error_code == protocol::ErrorCode::none)
+    consumer_member_.apply(consuming_, *beat);
+}
+
 asio::awaitable<bool> Pipeline::commit_offset(int index, std::int64_t offset) {
   std::vector<client::CommittedOffset> offsets;
   offsets.push_back({{"data", index}, offset});
   client::MemberOverrides overrides;
   overrides.call.fresh_lookup = true;
+  if (plan.has_consumer_protocol) {
+    overrides.member_id = consumer_member_.member_id;
+    overrides.generation = consumer_member_.epoch;
+  }
   co_return co_await succeeds(member_.offset_commit(offsets, overrides));
 }
 
@@ -185,7 +202,10 @@ asio::awaitable<int> Pipeline::consume() {
   for (Instant due = clock.now(); consumer_fate != ConsumerFate::dies;) {
     client::GroupMember& member =
         consumer_fate == ConsumerFate::leaves_topic ? other_listener_ : member_;
-    if (plan.joins) co_await stay_in_group(member);
+    if (plan.has_consumer_protocol)
+      co_await send_heartbeat();
+    else if (plan.joins)
+      co_await stay_in_group(member);
     // Each start of a restart loop reads the same few records again.
     const std::int64_t back = 2 - to_timestamp(clock.now()) / 23'000 % 3;
     for (int index = 0; index < 2 && consumer_fate == ConsumerFate::rewinds; ++index)

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "client/group/consumer_member.h"
 #include "client/group/group_member.h"
 #include "client/producer/transactional_session.h"
 #include "tests/live_cluster.h"
@@ -22,8 +23,9 @@ struct PipelinePlan {
   bool has_old_timestamps = false;
   bool changes_id = false;  // with each transaction, as Flink does
   Duration offsets_interval{};
-  bool joins = true;              // false: the consumer uses assign()
-  bool commits_position = false;  // past markers and aborted records, as the Java client does
+  bool joins = true;                   // false: the consumer uses assign()
+  bool commits_position = false;       // past markers and aborted records, as the Java client does
+  bool has_consumer_protocol = false;  // of KIP-848, if it joins
 };
 
 enum class ProducerFate { works, dies, loses_marker, finishes };
@@ -53,6 +55,8 @@ class Pipeline {
   ConsumerFate consumer_fate = ConsumerFate::works;
   bool ends_transactions = true;
   bool aborts = false;
+  // Every third transaction is aborted, and only those write to partition 1.
+  bool rolls_back = false;
   bool commits_too_low = false;
   int commits = 0;
   int offset_commits = 0;
@@ -65,6 +69,7 @@ class Pipeline {
   asio::awaitable<bool> write(client::TransactionalSession* producer, int index);
   asio::awaitable<bool> run_transaction(client::TransactionalSession* producer);
   asio::awaitable<void> stay_in_group(client::GroupMember& member);
+  asio::awaitable<void> send_heartbeat();
   asio::awaitable<bool> commit_offset(int index, std::int64_t offset);
   asio::awaitable<bool> read_and_commit(int index);
 
@@ -74,6 +79,8 @@ class Pipeline {
   client::ClusterClient consuming_;
   client::GroupMember member_;
   client::GroupMember other_listener_;
+  client::ConsumerMember consumer_member_{{"data"}, std::chrono::seconds(30), "member", {}, 0, {},
+                                          {}};
   std::vector<RecordFate*> uncommitted_;
   std::map<int, std::int64_t> offsets_;  // after the last record that was read
 };

@@ -49,8 +49,7 @@ struct Backlog : LiveCluster {
   // Returns the bytes of the records that it has fetched.
   std::int64_t check() {
     checks = {};
-    REQUIRE(
-        run(check_and_remember(client, &options, std::chrono::minutes(10), &groups, &checks)).ok());
+    REQUIRE(run(check_and_remember(client, &options, &limits, &groups, &checks)).ok());
     return options.read_bytes_max - checks.budget.bytes_left;
   }
   [[nodiscard]] const client::PartitionLag& lag() const {
@@ -60,6 +59,7 @@ struct Backlog : LiveCluster {
   client::TransactionalSession producer{client, "t"};
   std::int64_t end = 0;
   tools::txn::GroupCheckOptions options{.read_bytes_max = 64 << 20};
+  tools::txn::StallLimits limits;
   tools::txn::GroupMemories groups;
   tools::txn::GroupChecks checks;
 };

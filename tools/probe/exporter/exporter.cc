@@ -6,7 +6,6 @@
 
 #include "client/version.h"
 #include "tools/cli/complain.h"
-#include "tools/cli/scalars.h"
 #include "tools/cli/status_server.h"
 #include "tools/probe/exporter/exporter_metrics.h"
 #include "tools/probe/exporter/state_file.h"
@@ -69,20 +68,17 @@ Result<void> run_exporter(ClusterCommand& command, const ExporterOptions& option
                           GroupCheckOptions checking) {
   Result<client::Address> address = parse_http_address(options.http.value_or(""));
   if (!address) return address.error();
-  const Result<Duration> stalled_after = parse_duration(options.stalled_after);
-  if (!stalled_after) return invalid_argument("--stalled-after: " + stalled_after.error().text);
   const Duration watch = checking.watch > Duration() ? checking.watch : exporter_watch;
   if (watch > exporter_watch_max)
     return invalid_argument(
         "with --http, --watch can be at most 2m; to allow for rare commits, raise --stalled-after");
-  if (*stalled_after < watch)
-    return invalid_argument("--stalled-after has to be at least --watch, which is " +
-                            span_text(to_milliseconds(watch)));
+  const Result<StallLimits> limits = StallLimits::parse(options.stalled_after, watch);
+  if (!limits) return limits.error();
   StateFile file;
   Result<GroupMemories> groups =
       options.state_file.empty() ? GroupMemories() : file.open(options.state_file);
   if (!groups) return Error{groups.error().kind, "--state-file: " + groups.error().text};
-  forget_unwanted(checking, to_timestamp(command.clock().wall_time()), *groups);
+  forget_unwanted(checking, *limits, to_timestamp(command.clock().wall_time()), *groups);
 
   PublishedMetrics metrics;
   metrics.replace(progress_metrics(*groups, {}));
@@ -96,8 +92,8 @@ Result<void> run_exporter(ClusterCommand& command, const ExporterOptions& option
   for (checking.watch = {};; checking.watch = watch) {
     const Instant next = command.clock().now() + checking.watch;
     GroupChecks checks;
-    const std::optional<Result<void>> result = command.run(
-        check_and_remember(command.cluster(), &checking, *stalled_after, &*groups, &checks));
+    const std::optional<Result<void>> result =
+        command.run(check_and_remember(command.cluster(), &checking, &*limits, &*groups, &checks));
     if (!result) return {};
     const Result<void> saved = file.save(*groups);
     metrics.replace(progress_metrics(*groups, checks) +

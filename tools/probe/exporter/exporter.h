@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "tools/cli/cluster_command.h"
 #include "tools/probe/group_check.h"
@@ -14,7 +15,7 @@ namespace fencepost::tools::txn {
 struct ExporterOptions {
   std::optional<std::string> http;
   std::string state_file;  // empty: none
-  std::string stalled_after = "10m";
+  std::vector<std::string> stalled_after;
   bool is_per_partition = false;
 };
 

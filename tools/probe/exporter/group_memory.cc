@@ -44,6 +44,19 @@ void judge_knowledge(TopicLags lags, const CheckTime& time, TopicMemory& topic) 
   topic.is_progress_known = topic.is_progress_known || have_all_kept_up || is_paging;
 }
 
+// A classic group's offsets expire after its last member has left, even if an operator has set them
+// since. Those of a group that never had a member, a consumer group (KIP-848) or a streams group
+// expire after their last commit, and those of a share group never.
+void note_expiry_start(const client::GroupDescription& group, std::int64_t now_ms,
+                       TopicMemory& topic) {
+  if (!group.exists()) return;
+  const bool follows_members = group.type == "classic" && !group.protocol_type.empty();
+  if (group.type == "share" || (follows_members && group.has_members()))
+    topic.alive_ms = now_ms;
+  else if (!follows_members)
+    topic.alive_ms = topic.moved_ms;
+}
+
 void observe_topic(const GroupCheck& check, TopicLags lags, const Uuid& id, const CheckTime& time,
                    TopicMemory& topic) {
   const std::string& name = lags.front().partition.topic;
@@ -53,7 +66,7 @@ void observe_topic(const GroupCheck& check, TopicLags lags, const Uuid& id, cons
   }
   topic.absences = 0;
   topic.expired_ms = -1;
-  if (check.description.has_members()) topic.alive_ms = time.now_ms;
+  const std::int64_t previous_check_ms = topic.named_ms;
   const bool is_named = check.named_topics.contains(name);
   TopicStanding& standing = topic.standing;
   const bool is_measured =
@@ -78,7 +91,7 @@ void observe_topic(const GroupCheck& check, TopicLags lags, const Uuid& id, cons
         partition.stall.seen_ms - topic.watched_since_ms >= 2 * time.stalled_after_ms)
       partition.has_kept_up = true;
     if (partition.last_offset >= 0 && it.committed_offset > partition.last_offset)
-      topic.alive_ms = time.now_ms;
+      topic.moved_ms = previous_check_ms;
     const RecordLoss loss = partition.observe(check, it, standing, time);
     if (partition.furthest > furthest) {
       topic.advanced_ms = time.now_ms;
@@ -89,6 +102,7 @@ void observe_topic(const GroupCheck& check, TopicLags lags, const Uuid& id, cons
     if (loss.records + loss.suspected > 0) topic.lost_ms = time.now_ms;
   }
   judge_knowledge(lags, time, topic);
+  note_expiry_start(check.description, time.now_ms, topic);
 }
 
 // Nothing can be checked for a group that has left without a commit, so its records keep waiting.
@@ -177,8 +191,10 @@ std::int64_t backlog_of(const TopicMemory& topic) {
 void judge_vanished_offsets(const GroupChecks& checks, const std::string& name,
                             TopicMemory& topic) {
   const std::int64_t backlog = checks.deleted_topics.contains(name) ? 0 : backlog_of(topic);
-  const VanishedOffsets vanished{checks.now_ms - std::max(topic.alive_ms, topic.watched_since_ms),
-                                 topic.alive_ms >= 0, checks.offsets_retention_ms};
+  const bool was_seen_alive = topic.alive_ms >= 0;
+  const VanishedOffsets vanished{
+      checks.now_ms - (was_seen_alive ? topic.alive_ms : topic.watched_since_ms), was_seen_alive,
+      checks.offsets_retention_ms};
   const bool has_expired = topic.expired_ms >= 0;
   if (backlog > 0 && !has_expired && vanished.fate() == OffsetsFate::expired) {
     topic.expired_ms = checks.now_ms;
@@ -289,28 +305,43 @@ bool GroupMemory::has_seen_topics() const {
                              [](const auto& entry) { return entry.second.has_been_seen(); });
 }
 
-void forget_unwanted(const GroupCheckOptions& options, std::int64_t now_ms, GroupMemories& groups) {
+void forget_unwanted(const GroupCheckOptions& options, const StallLimits& limits,
+                     std::int64_t now_ms, GroupMemories& groups) {
   for (auto& [name, group] : groups) {
     const bool is_wanted = options.group.empty()
                                ? !options.includes_group || options.includes_group(name)
                                : name == options.group;
-    for (auto& topic : group.topics)
+    const std::int64_t limit_ms = to_milliseconds(limits.of(name).length);
+    for (auto& topic : group.topics) {
       if (!is_wanted || (options.includes_topic && !options.includes_topic(topic.first)))
         remove_topic(now_ms, topic.second);
+      for (auto& [index, partition] : topic.second.partitions)
+        if (partition.stall.length_ms() < limit_ms) partition.stall.severity = StallSeverity::none;
+    }
   }
 }
 
 void remember_check(const GroupChecks& checks, const client::MetadataCache& metadata,
-                    Duration stalled_after, GroupMemories& groups) {
-  const CheckTime time{checks.now_ms, checks.ended, to_milliseconds(stalled_after)};
-  std::set<std::string> listed;
+                    const StallLimits& limits, GroupMemories& groups) {
+  std::map<std::string, const GroupCheck*> listed;
   for (const GroupCheck& check : checks.groups) {
-    listed.insert(check.description.group);
-    observe_group(check, metadata, time, groups[check.description.group]);
+    listed[check.description.group] = &check;
+    groups.try_emplace(check.description.group);
   }
   for (auto it = groups.begin(); it != groups.end();) {
+    const StallLimit limit = limits.of(it->first);
+    const CheckTime time{checks.now_ms, checks.ended, to_milliseconds(limit.length)};
     const bool is_missing = !listed.contains(it->first);
-    if (checks.absent_groups.contains(it->first))
+    const bool is_absent = checks.absent_groups.contains(it->first);
+    const GroupCheck* check = is_missing ? nullptr : listed.at(it->first);
+    const bool is_empty = check == nullptr
+                              ? is_absent
+                              : check->description.state == "Empty" || is_gone(check->description);
+    if (limit.is_standby && is_empty)
+      for (auto& topic : it->second.topics) remove_topic(time.now_ms, topic.second);
+    else if (check != nullptr)
+      observe_group(*check, metadata, time, it->second);
+    if (is_absent)
       for (auto& topic : it->second.topics) note_absence(time, topic.second);
     forget_old_topics(checks, time, it->second);
     it = is_missing && it->second.topics.empty() ? groups.erase(it) : std::next(it);
@@ -318,7 +349,7 @@ void remember_check(const GroupChecks& checks, const client::MetadataCache& meta
 }
 
 client::Task<void> check_and_remember(client::ClusterClient& cluster, GroupCheckOptions* options,
-                                      Duration stalled_after, GroupMemories* groups,
+                                      const StallLimits* limits, GroupMemories* groups,
                                       GroupChecks* checks) {
   options->earlier_topics = topics_without_offsets(*groups);
   options->known_groups.clear();
@@ -331,7 +362,7 @@ client::Task<void> check_and_remember(client::ClusterClient& cluster, GroupCheck
   if (result.ok()) {
     co_await ask_for_missing_topics(cluster, groups, checks);
     co_await ask_about_vanished_offsets(cluster, groups, checks);
-    remember_check(*checks, cluster.metadata(), stalled_after, *groups);
+    remember_check(*checks, cluster.metadata(), *limits, *groups);
   } else {
     *checks = GroupChecks();
     checks->now_ms = to_timestamp(cluster.clock().wall_time());

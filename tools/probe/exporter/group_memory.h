@@ -7,6 +7,7 @@
 #include <string>
 
 #include "tools/probe/exporter/partition_memory.h"
+#include "tools/probe/exporter/stall_limits.h"
 
 namespace fencepost::tools::txn {
 
@@ -27,8 +28,9 @@ struct TopicMemory {
   std::int64_t lost_records = 0;
   RecordLoss recent_loss;
   std::int64_t lost_ms = -1;     // when `recent_loss` last grew
-  std::int64_t alive_ms = -1;    // when the group last had a member, or moved an offset here
+  std::int64_t alive_ms = -1;    // the earliest time from which Kafka may count the expiry
   std::int64_t expired_ms = -1;  // when its offsets expired while records waited
+  std::int64_t moved_ms = -1;    // the last check before an offset moved
 
   // A topic that is gone keeps its counter for a while. That tells the rules to end its alerts,
   // even if the exporter cannot prove that it sees all groups.
@@ -42,6 +44,7 @@ struct TopicMemory {
           watched_since_ms, is_progress_known, lost_records, recent_loss.records,
           recent_loss.is_sure, recent_loss.suspected, lost_ms, partitions);
     if (visit.version >= 2) visit(recent_loss.is_skipped, alive_ms, expired_ms);
+    if (visit.version >= 3) visit(moved_ms);
   }
 };
 
@@ -59,17 +62,19 @@ struct GroupMemory {
 
 using GroupMemories = std::map<std::string, GroupMemory>;
 
-// Removes the groups and topics that the options leave out. `now_ms` is the wall clock.
-void forget_unwanted(const GroupCheckOptions& options, std::int64_t now_ms, GroupMemories& groups);
+// Removes the groups and topics that the options leave out, and the findings that a longer limit
+// has withdrawn. `now_ms` is the wall clock.
+void forget_unwanted(const GroupCheckOptions& options, const StallLimits& limits,
+                     std::int64_t now_ms, GroupMemories& groups);
 
 // Takes a check that has not failed. `metadata` has the topic ids.
 void remember_check(const GroupChecks& checks, const client::MetadataCache& metadata,
-                    Duration stalled_after, GroupMemories& groups);
+                    const StallLimits& limits, GroupMemories& groups);
 
 // Runs one check and remembers it. Errors: those of check_groups(); `checks` then has only its
 // times.
 client::Task<void> check_and_remember(client::ClusterClient& cluster, GroupCheckOptions* options,
-                                      Duration stalled_after, GroupMemories* groups,
+                                      const StallLimits* limits, GroupMemories* groups,
                                       GroupChecks* checks);
 
 }  // namespace fencepost::tools::txn

@@ -10,7 +10,7 @@ namespace fencepost::tools::txn {
 
 namespace {
 
-constexpr int state_version = 2;
+constexpr int state_version = 3;
 
 std::string state_title(int version) {
   return "fencepost probe state, version " + std::to_string(version) + "\n";

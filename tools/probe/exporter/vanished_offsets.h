@@ -10,7 +10,7 @@ namespace fencepost::tools::txn {
 enum class OffsetsFate { deleted, expired, unknown };
 
 struct VanishedOffsets {
-  std::int64_t idle_ms = 0;     // since the group was last seen to work, or else first seen
+  std::int64_t idle_ms = 0;     // since TopicMemory::alive_ms, or else since it was first seen
   bool was_seen_alive = false;  // if not, it has been idle for longer
   std::optional<std::int64_t> retention_ms = {};  // offsets.retention.minutes, if it can be read
 
