@@ -89,7 +89,7 @@ Result<Cluster> Cluster::open(ClusterSettings settings, const Disks& disks,
   if (survivors)
     for (const TopicSettings& topic : settings.topics)
       for (const auto& [name, there] : survivors->metadata.topics) {
-        if (topic.name != name && do_names_collide(topic.name, name))
+        if (topic.name != name && metric_name(topic.name) == metric_name(name))
           return invalid_argument("topic " + topic.name + " collides with " + name +
                                   ", which already exists");
         if (topic.name == name) note_dropped_settings(topic, there, notes);

@@ -13,6 +13,9 @@
 
 namespace fencepost::minibroker {
 
+// Far above real use, so it only catches a number in the wrong place before it fills the memory.
+inline constexpr int topic_partitions_max = 100'000;
+
 struct TopicSettings {
   std::string name;
   int partition_count = 1;

@@ -56,6 +56,17 @@ GroupSettings group_settings(const ClusterSettings& settings) {
   return out;
 }
 
+// Such a change leaves every other partition's readers and followers as they are.
+bool only_adds_or_deletes_topics(const MetadataImage& before, const MetadataImage& after,
+                                 const std::vector<std::string>& touched) {
+  return !touched.empty() && before.brokers == after.brokers &&
+         before.settings_version == after.settings_version &&
+         before.authorizer == after.authorizer &&
+         std::ranges::all_of(touched, [&](const std::string& name) {
+           return before.topics.contains(name) != after.topics.contains(name);
+         });
+}
+
 // Returns whether `count` has changed.
 bool adopt_partition_count(const TopicImage* topic, int& count) {
   if (topic == nullptr || std::ssize(topic->partitions) == count) return false;
@@ -126,8 +137,7 @@ std::shared_ptr<const Broker::Login> Broker::disconnect(std::int64_t connection)
   if (found == connections_.end()) return nullptr;
   auto login = std::make_shared<const Login>(Login{found->second.identity, found->second.sasl});
   found->second.is_gone = true;
-  std::erase_if(fetches_,
-                [&](const auto& entry) { return entry.second.request.connection == connection; });
+  fetches_.erase_connection(connection);
   const bool is_done = !found->second.is_busy && found->second.waiting.empty();
   if (is_done || found->second.is_stuck) connections_.erase(found);
   return login;
@@ -241,11 +251,23 @@ void Broker::set_time_of_day_offset(Duration offset, const MetadataImage& image,
   }
 }
 
+void Broker::follow_topics(const MetadataImage& image, const std::vector<std::string>& touched,
+                           Instant now) {
+  TopicUpdates updates;
+  for (const std::string& name : touched) {
+    std::optional<TopicFacts>& facts = updates[name];
+    if (const TopicImage* topic = image.find_topic(name))
+      facts = {topic->id, static_cast<std::int32_t>(topic->partitions.size())};
+  }
+  groups().set_authorizer(image.authorizer);
+  groups().update_topics(updates, image.version, now);
+}
+
 void Broker::apply_metadata(Turn& turn) {
-  if (metadata_version_ == turn.controller.version()) return;
+  if (metadata_ != nullptr && metadata_->version == turn.controller.version()) return;
   bool has_new_settings = settings_version_ != turn.controller.image()->settings_version;
   // Kafka counts the partitions of the coordinators' topics once, when the broker starts.
-  if (metadata_version_ < 0) {
+  if (metadata_ == nullptr) {
     has_new_settings |= adopt_partition_count(turn.controller.find_topic(consumer_offsets_topic),
                                               settings_.offsets_topic_num_partitions);
     has_new_settings |= adopt_partition_count(turn.controller.find_topic(transaction_state_topic),
@@ -253,22 +275,29 @@ void Broker::apply_metadata(Turn& turn) {
     adopt_partition_count(turn.controller.find_topic(share_group_state_topic),
                           settings_.share_state_topic_num_partitions);
   }
-  metadata_version_ = turn.controller.version();
-  for (const IdleFetches& it : fetch_sessions_.wake_all()) replicas_.on_idle_fetches(it);
-  if (has_new_settings) follow_settings(*turn.controller.image());
-  notify_ignored_settings(*turn.controller.image());
-  std::map<std::string, TopicFacts> topics;
-  for (const auto& [name, image] : turn.controller.topics())
-    topics[name] = {image.id, static_cast<std::int32_t>(image.partitions.size())};
-  groups().set_authorizer(turn.controller.image()->authorizer);
-  groups().update_topics(topics, metadata_version_, turn.now);
-  follow_roles(turn, replicas_.apply(*turn.controller.image(), turn.now));
+  const std::shared_ptr<const MetadataImage> before =
+      std::exchange(metadata_, turn.controller.image());
+  const MetadataImage& image = *metadata_;
+  const std::vector<std::string> touched =
+      differences(before ? before->topics : TopicImages(), image.topics);
+  const bool keeps_sessions = before && only_adds_or_deletes_topics(*before, image, touched);
+  if (keeps_sessions) {
+    for (const std::string& name : touched)
+      for (const auto& entry : replicas_.of_topic(name)) wake_sessions(entry.first);
+  } else {
+    for (const IdleFetches& it : fetch_sessions_.wake_all()) replicas_.on_idle_fetches(it);
+  }
+  if (has_new_settings) follow_settings(image);
+  notify_ignored_settings(image, touched);
+  follow_topics(image, touched, turn.now);
+  follow_roles(turn, replicas_.apply(image, touched, turn.now));
   handlers::follow_share_leaders(*this);
   for (const TopicPartition& partition : replicas_.take_configured()) {
     maintenance_.forget(partition);
     maintenance_.on_changed(partition, replicas_.find(partition)->log, turn.now);
   }
-  start_replica_fetches(turn.now);
+  if (!keeps_sessions || !adjust_replica_fetches(*before, touched, turn.now))
+    start_replica_fetches(turn.now);
   handle_ready(turn);
 }
 
@@ -281,7 +310,7 @@ std::optional<Instant> Broker::next_deadline() const {
   take_earlier(next, throttle_.next_deadline());
   take_earlier(next, shares_.next_deadline());
   if (!resumes_.empty()) take_earlier(next, resumes_.begin()->first);
-  for (const auto& [id, fetch] : fetches_) take_earlier(next, fetch.deadline);
+  take_earlier(next, fetches_.next_deadline());
   for (const auto& [id, deletion] : deletions_) take_earlier(next, deletion.deadline);
   for (const auto& [token, sent] : sent_) take_earlier(next, sent.deadline);
   for (const auto& [partition, until] : fetch_backoffs_) take_earlier(next, until);

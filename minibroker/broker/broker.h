@@ -31,6 +31,7 @@
 #include "minibroker/broker/shares.h"
 #include "minibroker/broker/turn.h"
 #include "minibroker/broker/verification_queue.h"
+#include "minibroker/broker/waiting_fetches.h"
 #include "minibroker/group/coordinator.h"
 #include "minibroker/quota/throttle.h"
 #include "minibroker/transaction/coordinator.h"
@@ -136,7 +137,7 @@ class Broker {
   void notify(Notice notice);
 
   std::map<OperationId, ProduceOperation>& produces() { return produces_; }
-  std::map<OperationId, FetchOperation>& fetches() { return fetches_; }
+  WaitingFetches& fetches() { return fetches_; }
   std::map<OperationId, MarkerOperation>& markers() { return markers_; }
   std::map<OperationId, DeletionOperation>& deletions() { return deletions_; }
   std::map<OperationId, OffsetCommitOperation>& offset_commits() { return offset_commits_; }
@@ -157,7 +158,9 @@ class Broker {
 
   // broker.cc
   void follow_settings(const MetadataImage& image);
-  void notify_ignored_settings(const MetadataImage& image);
+  void notify_ignored_settings(const MetadataImage& image, const std::vector<std::string>& touched);
+  void follow_topics(const MetadataImage& image, const std::vector<std::string>& touched,
+                     Instant now);
   void handle_ready(Turn& turn);
   void finish(std::int64_t connection);
 
@@ -200,6 +203,10 @@ class Broker {
 
   // broker_replication.cc
   void start_replica_fetches(Instant now);
+  // Adds new topics to the sessions with the leaders, and takes deleted ones out. Returns false if
+  // the sessions have to start again instead.
+  bool adjust_replica_fetches(const MetadataImage& before, const std::vector<std::string>& touched,
+                              Instant now);
   void fetch_from(Instant now, int leader_id);
   void take_replica_fetch(Instant now, int leader_id, const SharedBytes* answer,
                           const Replicas* led);
@@ -223,7 +230,7 @@ class Broker {
   Shares shares_;
   LogMaintenance maintenance_;
   quota::Throttle throttle_;
-  std::int64_t metadata_version_ = -1;
+  std::shared_ptr<const MetadataImage> metadata_;  // that it follows; null after a start
   std::int64_t settings_version_ = 0;
 
   std::map<std::int64_t, Connection> connections_;
@@ -231,7 +238,7 @@ class Broker {
 
   OperationId last_operation_ = 0;
   std::map<OperationId, ProduceOperation> produces_;
-  std::map<OperationId, FetchOperation> fetches_;
+  WaitingFetches fetches_;
   std::map<OperationId, MarkerOperation> markers_;
   std::map<OperationId, DeletionOperation> deletions_;
   std::map<OperationId, OffsetCommitOperation> offset_commits_;

@@ -143,7 +143,7 @@ void Broker::add_to(Digest& digest) const {
     for (const auto& task : operation.tasks) digest.add(task.guard);
     digest.add(static_cast<std::int64_t>(operation.unanswered));
   }
-  for (const auto& [id, operation] : fetches_) {
+  for (const auto& [id, operation] : fetches_.all()) {
     add_request(digest, id, operation);
     digest.add(operation.deadline.time_since_epoch().count());
   }

@@ -27,19 +27,21 @@ void Broker::notify(Notice notice) {
   if (settings_.gives_notices) notices_.push_back(std::move(notice));
 }
 
-void Broker::notify_ignored_settings(const MetadataImage& image) {
+void Broker::notify_ignored_settings(const MetadataImage& image,
+                                     const std::vector<std::string>& touched) {
   if (!settings_.gives_notices) return;
   const auto add = [this](const std::string& name, const std::string& owner) {
     notices_.push_back({name, name + " of " + owner + " is stored, but has no effect here"});
   };
   // The settings that the server started with were reported then.
-  std::set<std::string> seen;
-  for (const TopicSettings& topic : settings_.topics)
-    for (const auto& [name, value] : topic.config) seen.insert(name);
-  for (const auto& [topic_name, topic] : image.topics)
-    for (const auto& [name, value] : topic.config)
-      if (!topic.is_internal() && seen.insert(name).second && is_ignored_topic_setting(name))
-        add(name, "topic " + topic_name);
+  const auto is_known = [this](const std::string& name) {
+    return std::ranges::any_of(settings_.topics,
+                               [&](const TopicSettings& it) { return it.config.contains(name); });
+  };
+  for (const std::string& topic : touched)
+    for (const auto& [name, value] : image.config_of(ConfigResource::topic, topic))
+      if (!is_internal_topic(topic) && is_ignored_topic_setting(name) && !is_known(name))
+        add(name, "topic " + topic);
   for (const std::string& broker : image.configured(ConfigResource::broker))
     for (const auto& [name, value] : image.config_of(ConfigResource::broker, broker))
       if (!takes_effect(name) || is_ignored_topic_setting(name))

@@ -51,6 +51,18 @@ void ask_for(protocol::FetchRequest& request, const TopicPartition& partition,
   wanted.partition_max_bytes = replica_fetch_partition_bytes_max;
 }
 
+void forget(protocol::FetchRequest& request, const TopicPartition& partition) {
+  auto& topics = request.forgotten_topics_data;
+  if (topics.empty() || topics.back().topic != partition.topic)
+    topics.emplace_back().topic = partition.topic;
+  topics.back().partitions.push_back(partition.partition);
+}
+
+auto offsets_of(const Replica& replica) {
+  return std::tuple(replica.log.log_start_offset(), replica.log.high_watermark(),
+                    replica.log.log_end_offset(), replica.synced_offset);
+}
+
 const PartitionLog* hosted_log(const Replicas* replicas, const TopicPartition& partition) {
   const Replica* replica = replicas == nullptr ? nullptr : replicas->find(partition);
   return replica == nullptr ? nullptr : &replica->log;
@@ -86,6 +98,30 @@ void Broker::start_replica_fetches(Instant now) {
   for (int leader : leaders) fetch_from(now, leader);
 }
 
+bool Broker::adjust_replica_fetches(const MetadataImage& before,
+                                    const std::vector<std::string>& touched, Instant now) {
+  if (!settings_.skips_idle_partitions || !fetch_backoffs_.empty()) return false;
+  std::set<int> leaders;
+  for (const std::string& name : touched) {
+    const TopicImage* deleted = before.find_topic(name);
+    const TopicImage& topic = deleted != nullptr ? *deleted : metadata_->topics.at(name);
+    for (std::int32_t index = 0; const PartitionImage& it : topic.partitions) {
+      const TopicPartition partition{name, index++};
+      if (it.leader_id < 0 || it.leader_id == id_ || std::ranges::count(it.replicas, id_) == 0)
+        continue;
+      FollowerSession& session = follower_sessions_[it.leader_id];
+      // The fetch under way can still bring records of an earlier topic with this name.
+      if (session.deleted.contains(partition)) return false;
+      session.changed.erase(partition);
+      (deleted != nullptr ? session.deleted : session.changed).insert(partition);
+      leaders.insert(it.leader_id);
+    }
+  }
+  for (const int leader : leaders)
+    if (!replica_fetches_.contains(leader)) fetch_from(now, leader);
+  return true;
+}
+
 void Broker::fetch_from(Instant now, int leader_id) {
   protocol::FetchRequest request;
   request.replica_id = id_;
@@ -97,7 +133,9 @@ void Broker::fetch_from(Instant now, int leader_id) {
   request.session_id = session.id;
   request.session_epoch = settings_.skips_idle_partitions ? session.epoch : -1;
   const std::set<TopicPartition> changed = std::exchange(session.changed, {});
+  const std::set<TopicPartition> deleted = std::exchange(session.deleted, {});
   if (session.id != 0) {
+    for (const TopicPartition& partition : deleted) forget(request, partition);
     for (const TopicPartition& partition : changed)
       if (!fetch_backoffs_.contains(partition))
         ask_for(request, partition, replicas_.all().at(partition));
@@ -130,6 +168,7 @@ void Broker::take_replica_fetch(Instant now, int leader_id, const SharedBytes* a
       const TopicPartition partition{topic.topic, answered.partition_index};
       Replica* replica = replicas_.find(partition);
       if (replica == nullptr || replica->leader_id != leader_id) continue;
+      const auto offsets = offsets_of(*replica);
       if (has_to_begin_anew(replica->log, answered)) {
         replica->log.truncate_fully_and_start_at(answered.log_start_offset);
         replica->synced_offset = std::min(replica->synced_offset, replica->log.log_end_offset());
@@ -141,7 +180,9 @@ void Broker::take_replica_fetch(Instant now, int leader_id, const SharedBytes* a
         take_answer(*replica, answered, hosted_log(led, partition));
       }
       if (session.id != 0) session.changed.insert(partition);
-      replicas_.on_follower_changed(partition);
+      if (offsets_of(*replica) != offsets || answered.error_code != ErrorCode::none ||
+          answered.diverging_epoch.end_offset >= 0)
+        replicas_.on_follower_changed(partition);
     }
   fetch_from(now, leader_id);
 }

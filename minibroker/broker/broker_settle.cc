@@ -9,22 +9,6 @@ namespace fencepost::minibroker {
 
 using protocol::ErrorCode;
 
-namespace {
-
-bool have_common_partition(const std::set<TopicPartition>& one,
-                           const std::set<TopicPartition>& other) {
-  const std::set<TopicPartition>& fewer = one.size() < other.size() ? one : other;
-  const std::set<TopicPartition>& more = one.size() < other.size() ? other : one;
-  return std::ranges::any_of(fewer, [&](const TopicPartition& it) { return more.contains(it); });
-}
-
-void wait_for_woken(const FetchSessions& sessions, FetchOperation& fetch) {
-  for (TopicPartition& it : sessions.add_woken(fetch.context))
-    fetch.partitions.insert(std::move(it));
-}
-
-}  // namespace
-
 void Broker::settle(Turn& turn) {
   while (settle_coordinators(turn) || settle_waits(turn) || settle_shares(turn)) {
   }
@@ -78,6 +62,7 @@ void Broker::carry_out(Turn& turn, LogWrite write, bool is_transaction_log) {
       protocol::build_batch(options, write.records), AppendOrigin::coordinator,
       replica->leader_epoch, write.guard, time_of_day(turn.now));
   if (appended.error != ErrorCode::none) return refuse(appended.error);
+  replicas_.note_for_observers(write.partition);
   reach(turn, "after", write.step, write.subject);
   replicas_.on_appended(write.partition, *replica);
   // The coordinator has its answer then; whether the batch is replicated matters to cut points.
@@ -119,7 +104,7 @@ bool Broker::settle_waits(Turn& turn) {
   return !completed.empty();
 }
 
-// A replica appears or disappears only with new metadata, which wakes all partitions.
+// A replica appears or disappears only with new metadata, which wakes its partition itself.
 void Broker::wake_sessions(const TopicPartition& partition) {
   if (!settings_.skips_idle_partitions || fetch_sessions_.size() == 0) return;
   if (const Replica* replica = replicas_.find(partition))
@@ -141,24 +126,16 @@ void Broker::wake_fetches(Turn& turn) {
       maintenance_.on_changed(partition, replica->log, turn.now);
     else
       maintenance_.forget(partition);
-  if (changed.empty() || fetches_.empty()) return;
-  std::vector<OperationId> woken;
-  for (auto& [id, fetch] : fetches_) {
-    wait_for_woken(fetch_sessions_, fetch);
-    if (have_common_partition(fetch.partitions, changed)) woken.push_back(id);
-  }
-  for (OperationId id : woken)
+  if (changed.empty()) return;
+  for (OperationId id : fetches_.waiting_for(changed, fetch_sessions_))
     if (handlers::answer_fetch(*this, turn, fetches_.at(id), handlers::FetchMoment::on_change))
       fetches_.erase(id);
 }
 
 void Broker::answer_due_fetches(Turn& turn) {
   for (const TopicPartition& partition : replicas_.changed()) wake_sessions(partition);
-  std::vector<OperationId> due;
-  for (const auto& [id, fetch] : fetches_)
-    if (fetch.deadline <= turn.now) due.push_back(id);
-  for (OperationId id : due) {
-    wait_for_woken(fetch_sessions_, fetches_.at(id));
+  for (OperationId id : fetches_.due(turn.now)) {
+    fetches_.add_woken(id, fetch_sessions_);
     handlers::answer_fetch(*this, turn, fetches_.at(id), handlers::FetchMoment::at_deadline);
     fetches_.erase(id);
   }

@@ -26,7 +26,7 @@ class ControllerView {
   const PartitionImage* find_partition(const TopicPartition& partition) const {
     return image_->find_partition(partition);
   }
-  const std::map<std::string, TopicImage>& topics() const { return image_->topics; }
+  const TopicImages& topics() const { return image_->topics; }
   const std::vector<BrokerAddress>& brokers() const { return image_->brokers; }
   std::vector<int> offline_replicas(const PartitionImage& partition) const {
     return image_->offline_replicas(partition);

@@ -14,6 +14,7 @@ struct FollowerSession {
   std::int32_t id = 0;                    // 0: the next Fetch is a full one
   std::int32_t epoch = 0;                 // of the next Fetch
   std::set<TopicPartition> changed = {};  // since the last Fetch, which the next one must name
+  std::set<TopicPartition> deleted = {};  // likewise, which the next one must forget
 
   // Follows the session id of a response.
   void go_on(std::int32_t session_id) {

@@ -10,4 +10,5 @@ minibroker_sources += files(
   'broker_share_calls.cc',
   'shares.cc',
   'broker_verification.cc',
+  'waiting_fetches.cc',
 )

@@ -41,6 +41,7 @@ void Replicas::configure(const TopicPartition& partition, Replica& replica,
   replica.unsynced_records_max = flush_messages(topic, settings_);
   replica.sync_as_configured();
   configured_.insert(partition);
+  note_for_observers(partition);
   // With fewer replicas wanted the high watermark may move.
   if (replica.leader_id == broker_id_) move_high_watermark(partition, replica);
 }
@@ -50,23 +51,37 @@ void Replicas::change_settings(const ClusterSettings& settings) {
   has_new_settings_ = true;
 }
 
-std::vector<RoleChange> Replicas::apply(const MetadataImage& image, Instant now) {
-  std::vector<RoleChange> changes;
-  std::erase_if(replicas_, [&](const auto& entry) {
-    const auto& [partition, replica] = entry;
-    const TopicImage* topic = image.find_topic(partition.topic);
+void Replicas::drop_replicas(const MetadataImage& image, const std::string& topic,
+                             std::vector<RoleChange>& changes) {
+  for (auto [next, end] = of_topic(topic); next != end;) {
+    const auto entry = next++;
+    const auto& [partition, replica] = *entry;
     const PartitionImage* told = image.find_partition(partition);
-    const bool exists = told != nullptr && topic->id == replica.topic_id;
-    if (exists && std::ranges::count(told->replicas, broker_id_) > 0) return false;
+    const bool exists = told != nullptr && image.find_topic(topic)->id == replica.topic_id;
+    if (exists && std::ranges::count(told->replicas, broker_id_) > 0) continue;
     fail_waits(partition,
                exists ? ErrorCode::not_leader_or_follower : ErrorCode::unknown_topic_or_partition);
     if (replica.leader_id == broker_id_) changes.push_back({partition, false, 0});
     changed_.insert(partition);
     configured_.erase(partition);
     lagging_.erase(partition);
-    return true;
-  });
-  for (const auto& [name, topic] : image.topics)
+    replicas_.erase(entry);
+  }
+}
+
+std::vector<RoleChange> Replicas::apply(const MetadataImage& image,
+                                        std::vector<std::string> touched, Instant now) {
+  if (std::exchange(is_loaded_anew_, false) || has_new_settings_) {
+    std::set<std::string> all;
+    for (const auto& entry : replicas_) all.insert(entry.first.topic);
+    for (const auto& entry : image.topics) all.insert(entry.first);
+    touched.assign(all.begin(), all.end());
+  }
+  std::vector<RoleChange> changes;
+  for (const std::string& name : touched) drop_replicas(image, name, changes);
+  for (const std::string& name : touched) {
+    if (!image.topics.contains(name)) continue;
+    const TopicImage& topic = image.topics.at(name);
     for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
       const PartitionImage& told = topic.partitions[i];
       if (std::ranges::find(told.replicas, broker_id_) == told.replicas.end()) continue;
@@ -80,6 +95,7 @@ std::vector<RoleChange> Replicas::apply(const MetadataImage& image, Instant now)
         replica.min_in_sync_replicas = in_sync_wanted(topic, told.replicas.size(), settings_);
       follow(partition, replica, told, now, changes);
     }
+  }
   has_new_settings_ = false;
   return changes;
 }
@@ -332,8 +348,20 @@ void Replicas::expire_producers(Instant now) {
 }
 
 std::set<TopicPartition> Replicas::take_changed() {
-  if (has_files_) unwritten_.insert(changed_.begin(), changed_.end());
+  for (const TopicPartition& it : changed_) note_unwritten(it);
   return std::exchange(changed_, {});
+}
+
+void Replicas::note_for_observers(const TopicPartition& partition) {
+  recent_changes_[static_cast<std::size_t>(change_count_++ % recent_changes_max)] = partition;
+}
+
+std::optional<std::set<TopicPartition>> Replicas::changed_since(std::int64_t count) const {
+  if (count > change_count_ || count < change_count_ - recent_changes_max) return std::nullopt;
+  std::set<TopicPartition> partitions = changed_;
+  for (; count < change_count_; ++count)
+    partitions.insert(recent_changes_[static_cast<std::size_t>(count % recent_changes_max)]);
+  return partitions;
 }
 
 // ---- disks
@@ -371,9 +399,11 @@ void Replicas::crash(sim::Unsynced unsynced) {
   configured_.clear();
   lagging_.clear();
   next_producer_check_.reset();
+  is_loaded_anew_ = true;
 }
 
 void Replicas::sync() {
+  note_all_for_observers();
   for (auto& [partition, replica] : replicas_) replica.synced_offset = replica.log.log_end_offset();
 }
 

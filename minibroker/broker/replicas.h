@@ -2,8 +2,10 @@
 // the high watermark, and the appends that wait for it.
 #pragma once
 
+#include <array>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <vector>
 
@@ -66,14 +68,20 @@ class Replicas {
   // Logs follow the new settings with the next apply().
   void change_settings(const ClusterSettings& settings);
 
-  // Makes the replicas what the metadata says; answers what changed.
-  std::vector<RoleChange> apply(const MetadataImage& image, Instant now);
+  // Makes the replicas what the metadata says; answers what changed. `touched` has the topics that
+  // have changed since the last call, in order.
+  std::vector<RoleChange> apply(const MetadataImage& image, std::vector<std::string> touched,
+                                Instant now);
 
   // The leader's replica; nothing with `error` set when this broker does not lead the partition.
   Replica* leader(const TopicPartition& partition, protocol::ErrorCode& error);
   Replica* find(const TopicPartition& partition);
   const Replica* find(const TopicPartition& partition) const;
   const std::map<TopicPartition, Replica>& all() const { return replicas_; }
+  auto of_topic(this auto& self, const std::string& topic) {
+    return std::ranges::subrange(self.replicas_.lower_bound({topic, 0}),
+                                 self.replicas_.upper_bound({topic, INT32_MAX}));
+  }
 
   // NOT_ENOUGH_REPLICAS when an append with acks=-1 may not begin.
   static protocol::ErrorCode check_in_sync(const Replica& replica);
@@ -105,6 +113,11 @@ class Replicas {
   // The partitions that grew, or whose readers may see more, since the last call.
   std::set<TopicPartition> take_changed();
   const std::set<TopicPartition>& changed() const { return changed_; }
+  // For an observer, which passes change_count() of its last look. Empty: any may have changed.
+  std::optional<std::set<TopicPartition>> changed_since(std::int64_t count) const;
+  std::int64_t change_count() const { return change_count_; }
+  // For a change that a cut point shows before on_appended() is called.
+  void note_for_observers(const TopicPartition& partition);
   // The partitions whose log has another configuration since the last call.
   std::set<TopicPartition> take_configured() { return std::exchange(configured_, {}); }
 
@@ -140,12 +153,17 @@ class Replicas {
   void complete_waits(const TopicPartition& partition, Replica& replica);
   void note_unwritten(const TopicPartition& partition) {
     if (has_files_) unwritten_.insert(partition);
+    note_for_observers(partition);
   }
+  void note_all_for_observers() { change_count_ += recent_changes_max + 1; }
+  void drop_replicas(const MetadataImage& image, const std::string& topic,
+                     std::vector<RoleChange>& changes);
   void fail_waits(const TopicPartition& partition, protocol::ErrorCode error);
 
   int broker_id_;
   ClusterSettings settings_;
   bool has_new_settings_ = false;
+  bool is_loaded_anew_ = true;  // the next apply() visits every topic
   std::map<TopicPartition, Replica> replicas_;
   std::map<TopicPartition, std::vector<ReplicationWait>> waits_;
   std::vector<CompletedWait> completed_;
@@ -153,6 +171,9 @@ class Replicas {
   std::set<TopicPartition> configured_;
   bool has_files_ = false;
   std::set<TopicPartition> unwritten_;
+  static constexpr std::int64_t recent_changes_max = 8;
+  std::array<TopicPartition, recent_changes_max> recent_changes_ = {};  // a ring
+  std::int64_t change_count_ = recent_changes_max + 1;
   std::optional<Instant> next_producer_check_;  // nothing: the logs have just been loaded
   // Led here, with a follower in sync that does not have all; and not before when to ask again.
   std::map<TopicPartition, Instant> lagging_;

@@ -14,6 +14,12 @@ namespace {
 
 constexpr std::size_t topic_name_length_max = 249;
 
+ControllerAnswer too_many_partitions(int count) {
+  return {ErrorCode::invalid_partitions,
+          "A topic can have at most " + std::to_string(topic_partitions_max) +
+              " partitions here, not " + std::to_string(count) + "."};
+}
+
 int capped(int factor, const ClusterSettings& settings) {
   return settings.lowers_internal_replication ? std::min(factor, settings.broker_count) : factor;
 }
@@ -109,7 +115,8 @@ void Controller::restore(const SurvivingCluster& survivors) {
   restore_security(survivors.metadata);
   next_producer_id_ = survivors.next_producer_id;
   change_settings();
-  for (auto& [name, topic] : image_.topics)
+  for (const auto& [name, topic] : image_.topics) metric_names_[metric_name(name)] = name;
+  for (TopicImage& topic : image_.topics.edit_all())
     for (PartitionImage& partition : topic.partitions) {
       const bool is_led = std::ranges::find(partition.in_sync_replicas, partition.leader_id) !=
                           partition.in_sync_replicas.end();
@@ -183,19 +190,12 @@ ControllerAnswer Controller::check_assignments(const std::vector<std::vector<int
   return {};
 }
 
-std::optional<std::string> Controller::colliding_topic(const std::string& name) const {
-  if (name.find_first_of("._") == std::string::npos) return std::nullopt;
-  for (const auto& [other, topic] : image_.topics)
-    if (do_names_collide(other, name)) return other;
-  return std::nullopt;
-}
-
 ControllerAnswer Controller::check_new_name(const std::string& name) const {
   if (auto problem = topic_name_problem(name))
     return {ErrorCode::invalid_topic_exception, *problem};
   if (image_.topics.contains(name))
     return {ErrorCode::topic_already_exists, "Topic '" + name + "' already exists."};
-  if (std::optional<std::string> other = colliding_topic(name))
+  if (const std::string* other = metric_names_.find(metric_name(name)))
     return {ErrorCode::invalid_topic_exception,
             "Topic '" + name + "' collides with existing topic: " + *other};
   return {};
@@ -215,6 +215,8 @@ ControllerAnswer Controller::create_topic(const NewTopic& topic, bool is_validat
     if (topic.partition_count < 1)
       return {ErrorCode::invalid_partitions,
               "Number of partitions was set to an invalid non-positive value."};
+    if (topic.partition_count > topic_partitions_max)
+      return too_many_partitions(topic.partition_count);
     if (topic.replication_factor > settings_.broker_count)
       return {ErrorCode::invalid_replication_factor,
               "Unable to replicate the partition " + std::to_string(topic.replication_factor) +
@@ -233,20 +235,21 @@ ControllerAnswer Controller::create_topic(const NewTopic& topic, bool is_validat
   if (created != nullptr) *created = image;
   if (is_validate_only) return {};
   image_.names_by_id[image.id] = image.name;
-  image_.topics.emplace(image.name, std::move(image));
+  metric_names_[metric_name(topic.name)] = topic.name;
+  image_.topics[topic.name] = std::move(image);
   changed();
   return {};
 }
 
 ControllerAnswer Controller::delete_topic(const std::string& name, quota::MutationQuota& quota) {
-  const auto found = image_.topics.find(name);
-  if (found == image_.topics.end())
+  const TopicImage* topic = image_.topics.find(name);
+  if (topic == nullptr)
     return {ErrorCode::unknown_topic_or_partition,
             "This server does not host this topic-partition."};
-  if (!quota.take(found->second.partitions.size()))
-    return {ErrorCode::throttling_quota_exceeded, ""};
-  image_.names_by_id.erase(found->second.id);
-  image_.topics.erase(found);
+  if (!quota.take(topic->partitions.size())) return {ErrorCode::throttling_quota_exceeded, ""};
+  image_.names_by_id.erase(topic->id);
+  metric_names_.erase(metric_name(name));
+  image_.topics.erase(name);
   changed();
   return {};
 }
@@ -255,9 +258,9 @@ ControllerAnswer Controller::create_partitions(
     const std::string& name, int total_count,
     const std::optional<std::vector<std::vector<int>>>& assignments, bool is_validate_only,
     quota::MutationQuota& quota) {
-  const auto found = image_.topics.find(name);
-  if (found == image_.topics.end()) return {ErrorCode::unknown_topic_or_partition, ""};
-  TopicImage& topic = found->second;
+  if (!image_.topics.contains(name)) return {ErrorCode::unknown_topic_or_partition, ""};
+  if (total_count > topic_partitions_max) return too_many_partitions(total_count);
+  TopicImage& topic = image_.topics[name];
   const int count = static_cast<int>(topic.partitions.size());
   if (total_count == count)
     return {ErrorCode::invalid_partitions,
@@ -291,7 +294,7 @@ ControllerAnswer Controller::reorder_replicas(const TopicPartition& partition,
   if (ControllerAnswer answer = check_replicas(replicas); answer.error != ErrorCode::none)
     return answer;
   PartitionImage& image =
-      image_.topics.at(partition.topic).partitions[static_cast<std::size_t>(partition.partition)];
+      image_.topics[partition.topic].partitions[static_cast<std::size_t>(partition.partition)];
   if (!std::ranges::is_permutation(image.replicas, replicas))
     return {ErrorCode::invalid_replica_assignment,
             "The new order has to name the partition's current replicas."};

@@ -12,6 +12,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -124,7 +125,8 @@ class Controller {
   const PartitionImage* find_partition(const TopicPartition& partition) const {
     return image_.find_partition(partition);
   }
-  const std::map<std::string, TopicImage>& topics() const { return image_.topics; }
+  const TopicImage* find_topic(const Uuid& id) const { return image_.find_topic(id); }
+  const TopicImages& topics() const { return image_.topics; }
   // The newest metadata; the same value until something changes.
   std::shared_ptr<const MetadataImage> image();
   std::int64_t version() const { return image_.version; }
@@ -170,7 +172,6 @@ class Controller {
   };
 
   std::vector<int> choose_replicas(int partition, int replication_factor) const;
-  std::optional<std::string> colliding_topic(const std::string& name) const;
   ControllerAnswer check_replicas(const std::vector<int>& replicas) const;
   // Of the partitions from `first` on, each with `replication_factor` replicas.
   ControllerAnswer check_assignments(const std::vector<std::vector<int>>& assignments, int first,
@@ -210,6 +211,10 @@ class Controller {
   std::map<int, Session> sessions_;
   std::optional<Instant> elections_at_;
   std::int64_t planned_version_ = -1;  // of the image that they were planned by
+  // Emptied when brokers or settings change, because those count for every topic.
+  TopicImages planned_topics_;
+  std::set<std::string> awaiting_election_;           // of `planned_topics_`
+  SharedMap<std::string, std::string> metric_names_;  // the topics by metric_name()
   quota::Accounts<quota::TokenBucket> mutations_;
   std::int64_t next_producer_id_ = 0;
 };

@@ -26,7 +26,7 @@ ControllerAnswer Controller::set_config(ConfigResource type, const std::string& 
   if (min_in_sync_of(known) != min_in_sync_of(config)) forget_eligible_leaders(type, name);
   changed();
   if (type == ConfigResource::topic) {
-    TopicImage& topic = image_.topics.at(name);
+    TopicImage& topic = image_.topics[name];
     topic.config = std::move(config);
     ++topic.config_version;
     return {};
@@ -41,13 +41,14 @@ ControllerAnswer Controller::set_config(ConfigResource type, const std::string& 
 
 // They were eligible by the old number (KIP-966).
 void Controller::forget_eligible_leaders(ConfigResource type, const std::string& name) {
-  for (auto& [topic_name, topic] : image_.topics) {
-    if (type == ConfigResource::topic && topic_name != name) continue;
+  const auto forget = [](TopicImage& topic) {
     for (PartitionImage& partition : topic.partitions) {
       partition.eligible_leader_replicas.clear();
       partition.last_known_leader = -1;
     }
-  }
+  };
+  if (type == ConfigResource::topic) return forget(image_.topics[name]);
+  std::ranges::for_each(image_.topics.edit_all(), forget);
 }
 
 void Controller::set_feature_level(std::string_view feature, std::int16_t level) {
@@ -120,6 +121,7 @@ void Controller::restore_security(const MetadataImage& surviving) {
 
 void Controller::change_settings() {
   ++image_.settings_version;
+  planned_topics_ = {};
   settings_ = image_.settings_of(controller_id());
 }
 

@@ -84,6 +84,7 @@ std::vector<int> Controller::advance_to(Instant now) {
 }
 
 void Controller::list_brokers() {
+  planned_topics_ = {};
   image_.brokers.clear();
   for (const BrokerAddress& address : image_.addresses)
     if (is_alive(address.id)) image_.brokers.push_back(address);
@@ -93,7 +94,7 @@ void Controller::list_brokers() {
 void Controller::fence(int broker_id) {
   sessions_.at(broker_id).is_fenced = true;
   list_brokers();
-  for (auto& [name, topic] : image_.topics)
+  for (TopicImage& topic : image_.topics.edit_all())
     for (PartitionImage& partition : topic.partitions) leave_partition(topic, partition, broker_id);
 }
 
@@ -103,7 +104,7 @@ void Controller::unfence(int broker_id) {
   const bool has_crashed = session.wants_to_register && !session.is_disk_complete;
   session.wants_to_register = session.is_disk_complete = false;
   list_brokers();
-  for (auto& [name, topic] : image_.topics)
+  for (TopicImage& topic : image_.topics.edit_all())
     for (PartitionImage& partition : topic.partitions) {
       // His disk may lack what he had acknowledged.
       if (has_crashed) std::erase(partition.eligible_leader_replicas, broker_id);
@@ -194,13 +195,17 @@ int Controller::better_leader(const TopicImage& topic, const PartitionImage& par
 void Controller::plan_elections(Instant now) {
   if (planned_version_ == image_.version) return;
   planned_version_ = image_.version;
-  const bool is_needed = std::ranges::any_of(image_.topics, [this](const auto& entry) {
-    const TopicImage& topic = entry.second;
-    return std::ranges::any_of(topic.partitions, [&](const PartitionImage& partition) {
-      return better_leader(topic, partition) >= 0;
-    });
-  });
-  if (!is_needed)
+  if (planned_topics_.size() == 0) awaiting_election_.clear();
+  for (const std::string& name : differences(planned_topics_, image_.topics)) {
+    const TopicImage* topic = image_.topics.find(name);
+    const auto awaits = [&](const PartitionImage& it) { return better_leader(*topic, it) >= 0; };
+    if (topic != nullptr && std::ranges::any_of(topic->partitions, awaits))
+      awaiting_election_.insert(name);
+    else
+      awaiting_election_.erase(name);
+  }
+  planned_topics_ = image_.topics;
+  if (awaiting_election_.empty())
     elections_at_.reset();
   else if (!elections_at_)
     elections_at_ = now + std::chrono::seconds(settings_.leader_imbalance_check_interval_seconds);
@@ -208,7 +213,7 @@ void Controller::plan_elections(Instant now) {
 
 void Controller::hold_elections() {
   elections_at_.reset();
-  for (auto& [name, topic] : image_.topics)
+  for (TopicImage& topic : image_.topics.edit_all())
     for (PartitionImage& partition : topic.partitions) {
       const int leader = better_leader(topic, partition);
       if (leader >= 0) set_leader(partition, leader);
@@ -218,9 +223,9 @@ void Controller::hold_elections() {
 // ---- as brokers and people ask for them
 
 ErrorCode Controller::elect(const TopicPartition& partition, Election kind, int leader_id) {
-  const auto topic = image_.topics.find(partition.topic);
   if (image_.find_partition(partition) == nullptr) return ErrorCode::unknown_topic_or_partition;
-  PartitionImage& image = topic->second.partitions[static_cast<std::size_t>(partition.partition)];
+  PartitionImage& image =
+      image_.topics[partition.topic].partitions[static_cast<std::size_t>(partition.partition)];
   if (kind == Election::preferred) leader_id = image.replicas.front();
   if (leader_id < 0) {
     const bool has_leader = image.leader_id >= 0 && is_alive(image.leader_id);
@@ -242,7 +247,7 @@ ErrorCode Controller::alter_in_sync_replicas(const TopicPartition& partition, in
                                              std::int32_t leader_epoch,
                                              std::vector<int> in_sync_replicas) {
   if (image_.find_partition(partition) == nullptr) return ErrorCode::unknown_topic_or_partition;
-  TopicImage& topic = image_.topics.at(partition.topic);
+  TopicImage& topic = image_.topics[partition.topic];
   PartitionImage& image = topic.partitions[static_cast<std::size_t>(partition.partition)];
   if (image.leader_id != leader_id || image.leader_epoch != leader_epoch)
     return ErrorCode::fenced_leader_epoch;

@@ -30,7 +30,7 @@ ControllerAnswer Controller::reassign(const TopicPartition& partition,
                                       const std::vector<int>& target, bool may_change_factor) {
   if (ControllerAnswer answer = check_replicas(target); answer.error != ErrorCode::none)
     return answer;
-  TopicImage& topic = image_.topics.at(partition.topic);
+  TopicImage& topic = image_.topics[partition.topic];
   PartitionImage& image = topic.partitions.at(static_cast<std::size_t>(partition.partition));
   const std::size_t factor = image.replicas.size() - image.removing_replicas.size();
   if (!may_change_factor && factor != target.size())
@@ -52,7 +52,7 @@ ControllerAnswer Controller::reassign(const TopicPartition& partition,
 }
 
 ControllerAnswer Controller::cancel_reassignment(const TopicPartition& partition) {
-  TopicImage& topic = image_.topics.at(partition.topic);
+  TopicImage& topic = image_.topics[partition.topic];
   PartitionImage& image = topic.partitions.at(static_cast<std::size_t>(partition.partition));
   if (!image.is_reassigning()) return {ErrorCode::no_reassignment_in_progress, ""};
   std::vector<int> replicas = brokers_except(image.replicas, image.adding_replicas);

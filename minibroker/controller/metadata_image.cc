@@ -14,13 +14,12 @@ const Endpoint& BrokerAddress::on(const std::string& listener) const {
 }
 
 const TopicImage* MetadataImage::find_topic(const std::string& name) const {
-  const auto found = topics.find(name);
-  return found == topics.end() ? nullptr : &found->second;
+  return topics.find(name);
 }
 
 const TopicImage* MetadataImage::find_topic(const Uuid& id) const {
-  const auto found = names_by_id.find(id);
-  return found == names_by_id.end() ? nullptr : find_topic(found->second);
+  const std::string* name = names_by_id.find(id);
+  return name == nullptr ? nullptr : find_topic(*name);
 }
 
 const PartitionImage* MetadataImage::find_partition(const TopicPartition& partition) const {

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "minibroker/base/internal_topics.h"
+#include "minibroker/base/shared_map.h"
 #include "minibroker/quota/limits.h"
 #include "minibroker/security/authorizer.h"
 #include "minibroker/security/credentials.h"
@@ -76,12 +77,14 @@ struct TopicImage {
   bool is_internal() const { return is_internal_topic(name); }
 };
 
+using TopicImages = SharedMap<std::string, TopicImage>;
+
 struct MetadataImage {
   std::string cluster_id;
   std::vector<BrokerAddress> addresses;  // of every broker, by id - 1
   std::vector<BrokerAddress> brokers;    // those that are not fenced, by id
-  std::map<std::string, TopicImage> topics;
-  std::map<Uuid, std::string> names_by_id;
+  TopicImages topics;
+  SharedMap<Uuid, std::string> names_by_id;
   // What the cluster was started with, and the features as they are now.
   std::shared_ptr<const ClusterSettings> settings;
   // What is set for brokers, loggers and groups. A broker's name is its id; no name stands for all.

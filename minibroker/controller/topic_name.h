@@ -2,14 +2,14 @@
 #pragma once
 
 #include <algorithm>
-#include <string_view>
+#include <string>
 
 namespace fencepost::minibroker {
 
-// Whether Kafka takes the two names for one: its metrics write a dot as an underscore.
-inline bool do_names_collide(std::string_view topic, std::string_view other) {
-  const auto flat = [](char letter) { return letter == '.' ? '_' : letter; };
-  return std::ranges::equal(topic, other, {}, flat, flat);
+// Kafka's metrics write a dot as an underscore, so topics with the same such name collide.
+inline std::string metric_name(std::string topic) {
+  std::ranges::replace(topic, '.', '_');
+  return topic;
 }
 
 }  // namespace fencepost::minibroker

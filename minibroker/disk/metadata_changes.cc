@@ -93,6 +93,7 @@ class Changes {
   const DurableMetadata& before_;
   const DurableMetadata& after_;
   const DirectoryIds& directory_ids_;
+  std::vector<std::string> touched_ = differences(before_.image->topics, after_.image->topics);
   std::vector<SharedBytes> values_;
 };
 
@@ -101,7 +102,8 @@ std::vector<SharedBytes> Changes::collect() {
   add_features();
   add_brokers();
   remove_topics();
-  for (const auto& [name, topic] : after_.image->topics) add_topic(topic);
+  for (const std::string& name : touched_)
+    if (const TopicImage* topic = after_.image->find_topic(name)) add_topic(*topic);
   add_configs();
   add_quotas();
   if (before_.next_producer_id != after_.next_producer_id) {
@@ -180,10 +182,11 @@ void Changes::add_registration(const BrokerAddress& address) {
 }
 
 void Changes::remove_topics() {
-  for (const auto& [name, topic] : before_.image->topics)
-    if (after_.image->find_topic(topic.id) == nullptr) {
+  for (const std::string& name : touched_)
+    if (const TopicImage* topic = before_.image->find_topic(name);
+        topic != nullptr && after_.image->find_topic(topic->id) == nullptr) {
       RemoveTopicRecord record;
-      record.topic_id = topic.id;
+      record.topic_id = topic->id;
       add(record);
     }
 }
@@ -278,9 +281,11 @@ void Changes::add_config(ConfigResource type, const std::string& name, const Con
 
 void Changes::add_configs() {
   static const ConfigMap none;
-  for (const auto& [name, topic] : after_.image->topics) {
-    const TopicImage* known = before_.image->find_topic(topic.id);
-    add_config(ConfigResource::topic, name, known == nullptr ? none : known->config, topic.config);
+  for (const std::string& name : touched_) {
+    const TopicImage* topic = after_.image->find_topic(name);
+    if (topic == nullptr) continue;
+    const TopicImage* known = before_.image->find_topic(topic->id);
+    add_config(ConfigResource::topic, name, known == nullptr ? none : known->config, topic->config);
   }
   const auto& before = before_.image->configs;
   const auto& after = after_.image->configs;

@@ -34,16 +34,15 @@ int last_leader_of(const std::vector<std::int32_t>& last_known_elr) {
 }  // namespace
 
 Result<TopicImage*> MetadataReplay::topic_of(const Uuid& id) {
-  const auto name = image_.names_by_id.find(id);
-  if (name == image_.names_by_id.end()) return malformed("there is no topic " + to_string(id));
-  return &image_.topics.at(name->second);
+  const std::string* name = image_.names_by_id.find(id);
+  if (name == nullptr) return malformed("there is no topic " + to_string(id));
+  return &image_.topics[*name];
 }
 
 ConfigMap* MetadataReplay::config_of(std::int8_t type, const std::string& name) {
   const auto resource = static_cast<ConfigResource>(type);
   if (resource != ConfigResource::topic) return &image_.configs[{resource, name}];
-  const auto found = image_.topics.find(name);
-  return found == image_.topics.end() ? nullptr : &found->second.config;
+  return image_.topics.contains(name) ? &image_.topics[name].config : nullptr;
 }
 
 template <>

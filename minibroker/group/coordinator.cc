@@ -67,7 +67,9 @@ void GroupCoordinator::load(std::int32_t partition, const std::vector<ReplayedBa
   share_groups().resume_sessions(shard, now);
   if (!shard.groups.empty())
     shard.next_expiration_check = now + store_.settings.offsets_retention_check_interval;
+  for (const auto& entry : shard.share_groups) shard.awake.insert(entry.first);
   for (auto& [group_id, group] : shard.groups) {
+    shard.awake.insert(group_id);
     if (group.consumer.has_value()) {
       ConsumerGroupService(store_).resume_timers(group, now);
       continue;
@@ -178,14 +180,17 @@ std::vector<LogWrite> GroupCoordinator::take_log_writes() {
   return std::exchange(store_.log_writes, {});
 }
 
-void GroupCoordinator::update_topics(const std::map<std::string, TopicFacts>& topics,
-                                     std::int64_t version, Instant now) {
+void GroupCoordinator::update_topics(const TopicUpdates& topics, std::int64_t version,
+                                     Instant now) {
   const TopicDirectory::Changes changes = store_.topics.update(topics, version);
   if (!changes.has_any) return;
   // Only the subscribers look again. Another group may have a stale hash, while its regular
   // expression is unresolved, and would bump its epoch.
   for (auto& [partition, shard] : store_.shards)
-    for (auto& [group_id, group] : shard.groups) {
+    for (const std::string& group_id : shard.awake) {
+      const auto found = shard.groups.find(group_id);
+      if (found == shard.groups.end()) continue;
+      Group& group = found->second;
       if (!group.consumer.has_value()) continue;
       for (const auto& topic : group.consumer->subscribed_topics(nullptr, nullptr))
         if (changes.changed.contains(topic.first)) group.runtime.has_fresh_metadata = false;

@@ -116,8 +116,7 @@ class GroupCoordinator {
   }
   // The cluster's topics have changed: `version` rises with each change. Committed offsets of
   // topics that are gone are given up.
-  void update_topics(const std::map<std::string, TopicFacts>& topics, std::int64_t version,
-                     Instant now);
+  void update_topics(const TopicUpdates& topics, std::int64_t version, Instant now);
 
   // ---- the log
 

@@ -40,11 +40,17 @@ std::optional<Instant> GroupCoordinator::next_deadline() const {
   std::optional<Instant> earliest;
   for (const auto& [partition, shard] : store_.shards) {
     take_earlier(earliest, shard.next_expiration_check);
-    for (const auto& [group_id, group] : shard.groups)
-      take_earlier(earliest, next_deadline_of(group));
-    for (const auto& [group_id, group] : shard.share_groups)
-      for (const auto& [member_id, member] : group.members)
-        take_earlier(earliest, member.session_deadline);
+    std::erase_if(shard.awake, [&](const std::string& group_id) {
+      std::optional<Instant> own;
+      if (const auto it = shard.share_groups.find(group_id); it != shard.share_groups.end())
+        for (const auto& entry : it->second.members)
+          take_earlier(own, entry.second.session_deadline);
+      const auto group = shard.groups.find(group_id);
+      const bool exists = group != shard.groups.end();
+      if (exists) take_earlier(own, next_deadline_of(group->second));
+      take_earlier(earliest, own);
+      return !own && (!exists || is_without_members(group->second));
+    });
   }
   for (const auto& [id, pending] : store_.pending_writes)
     take_earlier(earliest, pending.answer_deadline);
@@ -55,7 +61,10 @@ std::optional<Instant> GroupCoordinator::next_deadline() const {
 void GroupCoordinator::advance_to(Instant now) {
   for (auto due = next_deadline(); is_due(due, now); due = next_deadline()) {
     for (auto& [partition, shard] : store_.shards) {
-      for (auto& [group_id, group] : shard.groups) {
+      for (const std::string& group_id : shard.awake) {
+        const auto found = shard.groups.find(group_id);
+        if (found == shard.groups.end()) continue;
+        Group& group = found->second;
         if (group.consumer.has_value())
           ConsumerGroupService(store_).expire_consumer_group(group, *due);
         else

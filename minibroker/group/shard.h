@@ -84,6 +84,9 @@ struct GroupsBeforeTail {
 struct Shard {
   bool is_loading = false;
   std::map<std::string, Group> groups;
+  // Timers visit only these groups of any type. Whatever hands one out to be changed adds it, and
+  // next_deadline() takes out those without members or a deadline.
+  mutable std::set<std::string> awake;
   std::optional<Instant> next_expiration_check;  // nothing while there is no group
   // Created without a record. They are not listed or described until the next write here.
   std::set<std::string> unwritten_groups = {};

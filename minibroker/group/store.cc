@@ -79,7 +79,8 @@ std::int32_t GroupStore::partition_of(const std::string& group_id) const {
 }
 
 Group* GroupStore::find_group(const std::string& group_id) {
-  return const_cast<Group*>(std::as_const(*this).find_group(group_id));
+  Group* group = find_readable_group(group_id);
+  return group == nullptr || group->is_deleted ? nullptr : group;
 }
 
 const Group* GroupStore::find_group(const std::string& group_id) const {
@@ -88,7 +89,12 @@ const Group* GroupStore::find_group(const std::string& group_id) const {
 }
 
 Group* GroupStore::find_readable_group(const std::string& group_id) {
-  return const_cast<Group*>(std::as_const(*this).find_readable_group(group_id));
+  const auto shard = shards.find(partition_of(group_id));
+  if (shard == shards.end()) return nullptr;
+  const auto group = shard->second.groups.find(group_id);
+  if (group == shard->second.groups.end()) return nullptr;
+  shard->second.awake.insert(group_id);
+  return &group->second;
 }
 
 const Group* GroupStore::find_readable_group(const std::string& group_id) const {
@@ -110,6 +116,7 @@ Group& GroupStore::get_or_create_group(const std::string& group_id, Instant now)
   CHECK(shard != shards.end());
   if (!shard->second.next_expiration_check.has_value())
     shard->second.next_expiration_check = now + settings.offsets_retention_check_interval;
+  shard->second.awake.insert(group_id);
   Group& group =
       shard->second.groups.try_emplace(group_id, Group{ClassicGroup(group_id, now)}).first->second;
   if (std::exchange(group.is_deleted, false)) group.classic = ClassicGroup(group_id, now);

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -19,6 +20,9 @@ struct TopicFacts {
   std::int32_t partition_count = 0;
   bool operator==(const TopicFacts&) const = default;
 };
+
+// The topics that may have changed. One that is gone has no facts.
+using TopicUpdates = std::map<std::string, std::optional<TopicFacts>>;
 
 class TopicDirectory {
  public:
@@ -43,7 +47,7 @@ class TopicDirectory {
     std::set<std::string> changed = {};  // created, deleted, or with new partitions
   };
   // Takes the newer metadata over.
-  Changes update(const std::map<std::string, TopicFacts>& topics, std::int64_t version);
+  Changes update(const TopicUpdates& topics, std::int64_t version);
 
  private:
   std::map<std::string, TopicFacts> topics_;

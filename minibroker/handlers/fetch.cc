@@ -118,7 +118,7 @@ void fetch(Broker& broker, Turn& turn, const RequestContext& context, const Fetc
     if (turn.controller.find_partition(partition) != nullptr)
       operation.partitions.insert(std::move(partition));
   }
-  broker.fetches().emplace(broker.next_operation(), std::move(operation));
+  broker.fetches().add(broker.next_operation(), std::move(operation));
 }
 
 }  // namespace fencepost::minibroker::handlers

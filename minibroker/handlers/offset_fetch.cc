@@ -100,7 +100,8 @@ void offset_fetch(Broker& broker, Turn& turn, const RequestContext& context,
   TopicIds topic_ids;
   for (const Group& group : good.groups) refused.groups.emplace_back().group_id = group.group_id;
   if (context.api_version >= offset_topic_ids_version_min) {
-    for (const auto& [name, image] : turn.controller.topics()) topic_ids[name] = image.id;
+    if (std::ranges::any_of(good.groups, [](const Group& it) { return !it.topics; }))
+      for (const auto& [name, image] : turn.controller.topics()) topic_ids[name] = image.id;
     for (std::size_t i = 0; i < good.groups.size(); ++i)
       name_topics(turn.controller, good.groups[i], refused.groups[i]);
   }

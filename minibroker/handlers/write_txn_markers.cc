@@ -68,6 +68,7 @@ ErrorCode append(Broker& broker, Turn& turn, OperationId id, const Marker& marke
   const AppendOutcome outcome =
       replica->log.append_marker(request, replica->leader_epoch, broker.time_of_day(turn.now));
   if (!outcome.ok()) return outcome.error;
+  broker.replicas().note_for_observers(partition);
   broker.reach(turn, "after", "marker", to_string(partition));
   broker.replicas().on_appended(partition, *replica);
   ReplicationWait wait{partition,

@@ -87,7 +87,7 @@ FetchContext FetchSessions::begin(const FetchRequest& request, std::int16_t api_
   FetchContext context;
   const bool is_full = request.session_epoch == first_epoch || request.session_epoch == final_epoch;
   if (is_full) {
-    sessions_.erase(request.session_id);
+    erase(request.session_id);
     context.kind = request.session_epoch == final_epoch ? Kind::sessionless : Kind::full;
     context.targets = std::move(targets);
   } else {
@@ -122,11 +122,14 @@ FetchContext FetchSessions::go_on(const FetchRequest& request, bool has_topic_id
     }
   }
   for (const auto& topic : request.forgotten_topics_data)
-    for (const std::int32_t partition : topic.partitions)
-      session.remove(key_of(topic.topic, topic.topic_id, partition));
+    for (const std::int32_t partition : topic.partitions) {
+      const Key key = key_of(topic.topic, topic.topic_id, partition);
+      session.remove(key);
+      idle_.erase({key, request.session_id});
+    }
   FetchContext context;
   if (session.partitions.empty()) {
-    sessions_.erase(found);
+    erase(request.session_id);
     context.targets = std::move(asked);
     return context;
   }
@@ -147,20 +150,25 @@ FetchContext FetchSessions::go_on(const FetchRequest& request, bool has_topic_id
 std::vector<IdleFetches> FetchSessions::wake(const TopicPartition& partition,
                                              const Uuid& topic_id) {
   std::vector<IdleFetches> fetches;
-  for (auto& [id, session] : sessions_) {
-    if (!session.has_idle()) continue;
-    const auto place = session.places.find(
-        key_of(partition.topic, session.has_topic_ids ? topic_id : Uuid(), partition.partition));
-    if (place != session.places.end()) session.wake(place->second, fetches);
+  for (const Uuid& id : {Uuid(), topic_id}) {
+    const Key key = key_of(partition.topic, id, partition.partition);
+    for (auto it = idle_.lower_bound({key, 0}); it != idle_.end() && it->first == key;
+         it = idle_.erase(it)) {
+      Session& session = sessions_.at(it->second);
+      session.wake(session.places.at(key), fetches);
+      woken_.insert(it->second);
+    }
   }
   return fetches;
 }
 
 std::vector<IdleFetches> FetchSessions::wake_all() {
   std::vector<IdleFetches> fetches;
-  for (auto& [id, session] : sessions_)
-    if (session.has_idle())
-      for (const auto& [place, partition] : session.partitions) session.wake(place, fetches);
+  for (const auto& [key, id] : std::exchange(idle_, {})) {
+    Session& session = sessions_.at(id);
+    session.wake(session.places.at(key), fetches);
+    woken_.insert(id);
+  }
   return fetches;
 }
 
@@ -211,7 +219,7 @@ std::pair<ErrorCode, std::int32_t> FetchSessions::end(const FetchContext& contex
     answers.clear();
     return {ErrorCode::invalid_fetch_session_epoch, context.session_id};
   }
-  keep_news(found->second, answers);
+  keep_news(context.session_id, answers);
   return {ErrorCode::none, context.session_id};
 }
 
@@ -237,7 +245,8 @@ bool FetchSessions::is_news(const Partition& known, const FetchAnswer& answer) {
          data.diverging_epoch.end_offset >= 0 || data.preferred_read_replica >= 0;
 }
 
-void FetchSessions::keep_news(Session& session, std::vector<FetchAnswer>& answers) const {
+void FetchSessions::keep_news(std::int32_t session_id, std::vector<FetchAnswer>& answers) {
+  Session& session = sessions_.at(session_id);
   std::erase_if(answers, [&](const FetchAnswer& answer) {
     const auto& data = answer.data;
     const Key key = key_of(answer.topic, answer.topic_id, data.partition_index);
@@ -252,6 +261,7 @@ void FetchSessions::keep_news(Session& session, std::vector<FetchAnswer>& answer
     if (answer.is_idle) {
       known->target.topic = answer.topic;  // its id may have been unknown at first
       session.active.erase(session.places.at(key));
+      idle_.emplace(key, session_id);
     }
     return !is_new;
   });
@@ -260,9 +270,11 @@ void FetchSessions::keep_news(Session& session, std::vector<FetchAnswer>& answer
 std::int32_t FetchSessions::create(const FetchContext& context,
                                    const std::vector<FetchAnswer>& answers, Instant now) {
   // A broker has one fetcher, which has given its earlier session up.
-  if (context.fetcher_id >= 0)
-    std::erase_if(sessions_,
-                  [&](const auto& entry) { return entry.second.fetcher_id == context.fetcher_id; });
+  for (const auto& [id, earlier] : sessions_)
+    if (context.fetcher_id >= 0 && earlier.fetcher_id == context.fetcher_id) {
+      erase(id);
+      break;
+    }
   if (!make_room(context.is_from_follower, answers.size(), now)) return 0;
   Session session;
   session.has_topic_ids = context.has_topic_ids;
@@ -289,7 +301,7 @@ bool FetchSessions::make_room(bool is_from_follower, std::size_t size, Instant n
   const auto by_use = [](const auto& entry) { return std::pair(entry.second.used, entry.first); };
   const auto oldest = std::ranges::min_element(sessions_, {}, by_use);
   if (now - oldest->second.used > eviction_age) {
-    sessions_.erase(oldest);
+    erase(oldest->first);
     return true;
   }
   using Worth = std::tuple<bool, std::size_t, std::int32_t>;
@@ -301,8 +313,15 @@ bool FetchSessions::make_room(bool is_from_follower, std::size_t size, Instant n
     if (!least || worth < *least) least = worth;
   }
   if (!least || Worth{is_from_follower, size, 0} < *least) return false;
-  sessions_.erase(std::get<2>(*least));
+  erase(std::get<2>(*least));
   return true;
+}
+
+void FetchSessions::erase(std::int32_t session_id) {
+  const auto entry = sessions_.extract(session_id);
+  if (!entry) return;
+  for (const auto& [key, place] : entry.mapped().places) idle_.erase({key, entry.key()});
+  woken_.erase(entry.key());
 }
 
 std::int32_t FetchSessions::new_id() {

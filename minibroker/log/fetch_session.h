@@ -102,6 +102,8 @@ class FetchSessions {
   // Makes the next request of each session read that partition, or all partitions.
   std::vector<IdleFetches> wake(const TopicPartition& partition, const Uuid& topic_id);
   std::vector<IdleFetches> wake_all();
+  // The sessions in which either has woken a partition since the last call.
+  std::set<std::int32_t> take_woken() { return std::exchange(woken_, {}); }
   // Adds the partitions that were woken since the request arrived to its targets, and returns them.
   std::vector<TopicPartition> add_woken(FetchContext& context) const;
 
@@ -154,12 +156,15 @@ class FetchSessions {
                       Instant now);
   bool make_room(bool is_from_follower, std::size_t size, Instant now);
   static bool is_news(const Partition& known, const FetchAnswer& answer);
-  void keep_news(Session& session, std::vector<FetchAnswer>& answers) const;
+  void keep_news(std::int32_t session_id, std::vector<FetchAnswer>& answers);
   std::int32_t new_id();
+  void erase(std::int32_t session_id);
 
   std::size_t slots_max_;
   Random random_;
   std::map<std::int32_t, Session> sessions_;
+  std::set<std::pair<Key, std::int32_t>> idle_;  // has at least each idle partition of a session
+  std::set<std::int32_t> woken_;
 };
 
 }  // namespace fencepost::minibroker

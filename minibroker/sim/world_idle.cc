@@ -87,7 +87,8 @@ void World::skip_idle_replication(Instant until) {
   if (nodes_.size() == 1 || network_.next_arrival()) return;
   std::vector<WaitingReplicaFetch> idle;
   for (auto& [id, node] : nodes_)
-    for (auto& [number, operation] : node.broker.fetches()) {
+    for (const OperationId number : node.broker.fetches().of_followers()) {
+      FetchOperation& operation = node.broker.fetches().at(number);
       const RequestContext& request = operation.request;
       const auto connection = connections_.find(request.connection);
       if (operation.deadline >= until || connection == connections_.end()) continue;

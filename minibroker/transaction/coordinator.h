@@ -234,6 +234,7 @@ class TransactionCoordinator {
   void retry_markers(Instant now);
 
   // expiration.cc; what is due by that beat of the sweep.
+  void note_timeout(const std::string& transactional_id, std::optional<Instant> timeout);
   void abort_timed_out(Instant beat, Instant now);
   void expire_ids(Instant beat, Instant now);
 
@@ -261,6 +262,7 @@ class TransactionCoordinator {
   std::map<std::string, MarkerRound> rounds_;
   // The ids that the abort sweep has to look at, and from when on.
   std::map<std::string, Instant> ongoing_;
+  std::multiset<Instant> timeouts_;  // the values of `ongoing_`
   std::deque<ProducerIds> producer_ids_;
   std::int64_t producer_id_block_size_ = 0;  // of the newest block
   Instant next_abort_sweep_;

@@ -34,13 +34,18 @@ Instant TransactionCoordinator::timed_out_at(const TransactionValues& values) {
   return *values.started + values.timeout + milliseconds(1);
 }
 
+void TransactionCoordinator::note_timeout(const std::string& transactional_id,
+                                          std::optional<Instant> timeout) {
+  if (const auto known = ongoing_.extract(transactional_id))
+    timeouts_.erase(timeouts_.find(known.mapped()));
+  if (timeout) ongoing_.emplace(transactional_id, *timeouts_.insert(*timeout));
+}
+
 std::optional<Instant> TransactionCoordinator::next_deadline() const {
   std::optional<Instant> next;
-  if (!ongoing_.empty()) {
-    const Instant first =
-        std::ranges::min_element(ongoing_, {}, [](const auto& it) { return it.second; })->second;
-    take_earlier(next, beat_after(first, next_abort_sweep_, settings_.abort_sweep_interval));
-  }
+  if (!timeouts_.empty())
+    take_earlier(next,
+                 beat_after(*timeouts_.begin(), next_abort_sweep_, settings_.abort_sweep_interval));
   if (earliest_expiry_)
     take_earlier(next, beat_after(*earliest_expiry_, next_expiration_sweep_,
                                   settings_.expiration_sweep_interval));

@@ -69,7 +69,7 @@ void TransactionCoordinator::unload(std::int32_t partition) {
   if (owned == partitions_.end()) return;
   for (const auto& [transactional_id, metadata] : owned->second.transactions) {
     rounds_.erase(transactional_id);
-    ongoing_.erase(transactional_id);
+    note_timeout(transactional_id, std::nullopt);
   }
   partitions_.erase(owned);
 }

@@ -171,9 +171,9 @@ void TransactionCoordinator::note_status(const std::string& transactional_id,
   const bool is_two_phase =
       values.timeout == two_phase_timeout && era_.has(behaviour::has_two_phase_commit);
   if (values.status == TransactionStatus::ongoing && !is_two_phase)
-    ongoing_.insert_or_assign(transactional_id, timed_out_at(values));
+    note_timeout(transactional_id, timed_out_at(values));
   else
-    ongoing_.erase(transactional_id);
+    note_timeout(transactional_id, std::nullopt);
   Instant expiry = values.last_update + settings_.expiration;
   if (!earliest_expiry_ || expiry < *earliest_expiry_) earliest_expiry_ = expiry;
 }

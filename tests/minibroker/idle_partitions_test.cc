@@ -3,7 +3,9 @@
 #include "minibroker/faults/observer.h"
 #include "minibroker/sim/world.h"
 #include "protocol/base/random.h"
+#include "protocol/messages/create_topics.h"
 #include "protocol/messages/delete_records.h"
+#include "protocol/messages/delete_topics.h"
 #include "protocol/messages/fetch.h"
 #include "tests/effort.h"
 #include "tests/minibroker/cluster_fixture.h"
@@ -157,6 +159,79 @@ std::size_t bytes_for_a_write(int idle_count) {
   world.cluster.observe(nullptr);
   REQUIRE(state_of(world).high_watermark == 1);
   return counter.bytes;
+}
+
+void create_or_delete(ClusterFixture& world, const std::string& name) {
+  const ConnectionId connection = world.cluster.connect(1, "127.0.0.1");
+  if (world.cluster.partition(name, 0)) {
+    DeleteTopicsRequest request;
+    request.topic_names = {name};
+    request.timeout_ms = 2'000;
+    world.send(connection, request, 4);
+    return;
+  }
+  CreateTopicsRequest request;
+  auto& topic = request.topics.emplace_back();
+  topic.name = name;
+  topic.num_partitions = 2;
+  topic.replication_factor = 3;
+  request.timeout_ms = 2'000;
+  world.send(connection, request, 5);
+}
+
+TEST_CASE("Followers hold their leader's records while topics come and go", "[minibroker][idle]") {
+  std::int64_t records = 0;
+  for (std::uint64_t seed = 0; seed < 40; seed += tests::stride()) {
+    CAPTURE(seed);
+    ClusterFixture world(settings_with(3, true));
+    Random random(seed);
+    for (int step = 0; step < 200; ++step) {
+      const std::string name(1, static_cast<char>('a' + random.below(3)));
+      if (random.below(3) == 0)
+        create_or_delete(world, name);
+      else
+        world.send(world.cluster.connect(1, "127.0.0.1"),
+                   produce_request(name, std::to_string(step), {}, world.now), 9);
+      world.advance(milliseconds(static_cast<std::int64_t>(random.below(seed % 2 == 0 ? 4 : 400))));
+      if (step % 20 != 19) continue;
+      world.advance(std::chrono::seconds(2));
+      for (const auto& [partition, led] : world.cluster.world().replicas(1).all())
+        for (const int id : {2, 3}) {
+          const PartitionLog& log = world.cluster.world().replicas(id).all().at(partition).log;
+          REQUIRE(log.high_watermark() == led.log.log_end_offset());
+          REQUIRE(log.summarize(all_offsets) == led.log.summarize(all_offsets));
+          records += log.high_watermark();
+        }
+    }
+  }
+  CHECK(records > 20);
+}
+
+TEST_CASE("Brokers exchange as many bytes for a new topic beside 300 idle partitions as beside 3",
+          "[minibroker][idle]") {
+  const auto bytes_beside = [](int idle_count) {
+    ClusterFixture world(settings_with(idle_count, true));
+    world.advance(std::chrono::seconds(2));
+    ByteCounter counter;
+    world.cluster.observe(&counter);
+    for (const bool exists : {true, false}) {
+      create_or_delete(world, "new");
+      world.advance(std::chrono::seconds(2));
+      REQUIRE(world.cluster.partition("new", 0).has_value() == exists);
+    }
+    world.cluster.observe(nullptr);
+    return counter.bytes;
+  };
+  CHECK(bytes_beside(300) == bytes_beside(3));
+}
+
+TEST_CASE("A topic with too many partitions is refused before it takes memory", "[minibroker]") {
+  Controller controller(settings_of(1));
+  CHECK(controller.create_topic({"t", 604'800'000}, false).error == ErrorCode::invalid_partitions);
+  REQUIRE(controller.create_topic({"t", 1}, false).error == ErrorCode::none);
+  quota::MutationQuota quota = controller.mutation_quota("", "", false, {});
+  CHECK(controller.create_partitions("t", topic_partitions_max + 1, {}, false, quota).error ==
+        ErrorCode::invalid_partitions);
 }
 
 TEST_CASE("Skipping idle partitions changes no log, ISR or response, and no time",

@@ -5,6 +5,7 @@ minibroker_tests = files(
   'configuration_test.cc',
   'era_test.cc',
   'idle_partitions_test.cc',
+  'shared_map_test.cc',
   'reading_test.cc',
   'reassignment_test.cc',
   'time_of_day_test.cc',

@@ -251,7 +251,13 @@ int report_steps(const RunCommand& command, const std::vector<scenario::Scenario
   if (command.is_quiet) mode = scenario::ReportMode::quiet;
   if (command.is_json) mode = scenario::ReportMode::json;
   const Terminal terminal = command.is_json ? Terminal() : output_terminal();
-  const auto print = [terminal](std::string_view text) {
+  std::size_t printed = 0;
+  const auto print = [&](std::string_view text) {
+    constexpr std::size_t large_output = 16 << 20;
+    const bool was_small = printed < large_output;
+    printed += text.size();
+    if (command.is_json && !command.is_incremental && was_small && printed >= large_output)
+      complain("fencepost run: --json repeats each changed log in full; add --incremental\n");
     const std::string fitted = wrapped(text, terminal.width);
     std::fwrite(fitted.data(), 1, fitted.size(), stdout);
   };

@@ -95,12 +95,17 @@ void OffsetKeeper::end_if_unused(const std::string& group_id, Instant now) {
 }
 
 void OffsetKeeper::forget_offsets_of(const std::set<std::string>& topics, Instant now) {
+  const auto is_forgotten = [&](const auto& offset) { return topics.contains(offset.first.topic); };
   for (const auto& [partition, shard] : store_.shards) {
     OffsetsDeleted reason;
     std::vector<protocol::NewRecord> tombstones;
     for (const auto& [group_id, group] : shard.groups) {
-      if (group.is_deleted) continue;
       // The old coordinator looks at each group, whether it loses anything or not.
+      const bool is_spared = store_.era.has_new_group_coordinator &&
+                             group.offsets.pending().empty() &&
+                             !store_.has_write_in_flight(group_id) &&
+                             std::ranges::none_of(group.offsets.committed(), is_forgotten);
+      if (group.is_deleted || is_spared) continue;
       std::vector<TopicPartition>& forgotten = reason.partitions[group_id];
       const std::set<TopicPartition> in_log = partitions_in_log(group);
       std::set<TopicPartition> all = group.offsets.partitions();

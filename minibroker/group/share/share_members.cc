@@ -180,9 +180,11 @@ void ShareGroupService::resume_sessions(Shard& shard, Instant now) {
 }
 
 void ShareGroupService::expire_sessions(const Shard& shard, Instant now) {
-  for (const auto& [group_id, group] : shard.share_groups) {
+  for (const std::string& group_id : shard.awake) {
+    const auto group = shard.share_groups.find(group_id);
+    if (group == shard.share_groups.end()) continue;
     std::vector<std::string> expired;
-    for (const auto& [member_id, member] : group.members)
+    for (const auto& [member_id, member] : group->second.members)
       if (member.session_deadline <= now) expired.push_back(member_id);
     for (const std::string& member_id : expired) remove_member(group_id, member_id, {}, now);
   }

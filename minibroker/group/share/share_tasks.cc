@@ -137,6 +137,7 @@ void ShareGroupService::commit(const std::string& group_id, std::optional<ShareG
   }
   const std::int32_t partition = store_.partition_of(group_id);
   ShareGroups& groups = store_.shards.at(partition).share_groups;
+  store_.shards.at(partition).awake.insert(group_id);
   const ShareGroup* before = store_.find_share_group(group_id);
   const bool is_first_record = group && group->has_partitions_record &&
                                (before == nullptr || !before->has_partitions_record);
@@ -170,6 +171,7 @@ void ShareGroupService::finish(const PendingWrite& pending, ShareGroupChanged& c
       for (auto& [member_id, member] : change.before->members)
         member.session_deadline = std::max(member.session_deadline, now + std::chrono::seconds(1));
       shard->second.share_groups[pending.group_id] = *change.before;
+      shard->second.awake.insert(pending.group_id);
     }
   }
   if (pending.is_answered) return;

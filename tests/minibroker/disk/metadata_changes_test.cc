@@ -44,7 +44,7 @@ struct ChangesBench {
     MetadataReplay copy = replay;
     return copy.take();
   }
-  PartitionImage& partition() { return image.topics.at("a").partitions.at(0); }
+  PartitionImage& partition() { return image.topics["a"].partitions.at(0); }
 
   MetadataImage image;
   std::int64_t next_producer_id = 0;
@@ -60,7 +60,7 @@ TEST_CASE("Records put the metadata together again", "[disk][metadata]") {
   ChangesBench bench;
   put_topic(bench.image, "a", 1, 2);
   put_topic(bench.image, "b", 2, 1);
-  bench.image.topics.at("a").config = {{"retention.ms", "1"}, {"cleanup.policy", "compact"}};
+  bench.image.topics["a"].config = {{"retention.ms", "1"}, {"cleanup.policy", "compact"}};
   bench.image.configs[{ConfigResource::broker, ""}] = {{"message.max.bytes", "5"}};
   bench.next_producer_id = 3000;
   CHECK(bench.write() > 0);
@@ -72,9 +72,9 @@ TEST_CASE("Records put the metadata together again", "[disk][metadata]") {
   bench.partition().in_sync_replicas = {2};
   bench.partition().replicas = {2, 1};
   bench.image.brokers.erase(bench.image.brokers.begin());
-  bench.image.topics.at("a").config = {{"retention.ms", "2"}};
+  bench.image.topics["a"].config = {{"retention.ms", "2"}};
   bench.image.configs.clear();
-  bench.image.names_by_id.erase(bench.image.topics.at("b").id);
+  bench.image.names_by_id.erase(bench.image.topics["b"].id);
   bench.image.topics.erase("b");
   put_topic(bench.image, "b", 3, 4);
   CHECK(bench.write() > 0);
@@ -85,7 +85,7 @@ TEST_CASE("Records put the metadata together again", "[disk][metadata]") {
   CHECK(read.image->addresses == bench.image.addresses);
   CHECK(read.image->brokers == bench.image.brokers);
   CHECK(read.image->configs == bench.image.configs);
-  CHECK(read.image->names_by_id == bench.image.names_by_id);
+  CHECK(std::ranges::equal(read.image->names_by_id, bench.image.names_by_id));
   REQUIRE(read.image->topics.size() == 2);
   for (const auto& [name, topic] : bench.image.topics) {
     const TopicImage& other = read.image->topics.at(name);

@@ -115,8 +115,11 @@ class Groups {
     coordinator.load(0, log, now);
     settle();
   }
+  TopicUpdates known_topics;
   void update_topics(const std::map<std::string, TopicFacts>& topics, std::int64_t version) {
-    coordinator.update_topics(topics, version, now);
+    for (auto& entry : known_topics) entry.second.reset();
+    for (const auto& [name, facts] : topics) known_topics[name] = facts;
+    coordinator.update_topics(known_topics, version, now);
     settle();
   }
   const protocol::Record& last_record() const { return log.back().records.back(); }

@@ -190,6 +190,14 @@ TEST_CASE("Unknown keys are reported wherever they stand", "[tools][scenario]") 
                  "num.io.threads has no effect here"));
 }
 
+TEST_CASE("A file with many mistakes gets the first twenty and a count", "[scenario][parse]") {
+  std::string text = "title: t\nsteps:\n";
+  for (int step = 0; step < 1000; ++step) text += "  - P.prodoce: x\n";
+  const std::vector<Mistake> mistakes = parse_scenario("f", text).mistakes;
+  REQUIRE(mistakes.size() == 21);
+  CHECK(mistakes.back().text == "980 more mistakes from here on");
+}
+
 TEST_CASE("Wrong types and units are reported", "[tools][scenario]") {
   CHECK(contains(mistakes_in_steps("  - clock.advance: 71\n"), "'71' has no unit; write 500ms"));
   CHECK(contains(mistakes_in_steps("  - clock.advance: 71sec\n"), "no valid unit"));

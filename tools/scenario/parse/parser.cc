@@ -79,8 +79,14 @@ ParsedScenario parse_scenario(const std::string& file, const std::string& text,
   parsed.scenario.file = file;
   const Node root = parse_document(text, parsed.mistakes);
   if (parsed.mistakes.empty()) parsed = parse_scenario_tree(file, root, target);
-  name_wrong_indentation(text, parsed.mistakes);
-  std::sort(parsed.mistakes.begin(), parsed.mistakes.end());
+  std::vector<Mistake>& all = parsed.mistakes;
+  name_wrong_indentation(text, all);
+  std::sort(all.begin(), all.end());
+  constexpr std::size_t shown_max = 20;
+  if (all.size() > shown_max + 1) {
+    all[shown_max].text = std::to_string(all.size() - shown_max) + " more mistakes from here on";
+    all.resize(shown_max + 1);
+  }
   return parsed;
 }
 

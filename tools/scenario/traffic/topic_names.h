@@ -2,9 +2,8 @@
 // topics by id alone, and a person wants the name.
 #pragma once
 
+#include <map>
 #include <string>
-#include <utility>
-#include <vector>
 
 #include "protocol/base/uuid.h"
 #include "protocol/messages/metadata.h"
@@ -15,17 +14,18 @@ class TopicNames {
  public:
   void learn(const protocol::MetadataResponse& metadata) {
     for (const auto& topic : metadata.topics)
-      if (topic.name && !topic.name->empty()) known_.emplace_back(topic.topic_id, *topic.name);
+      if (topic.name && !topic.name->empty()) learn(topic.topic_id, *topic.name);
   }
+  void learn(const Uuid& id, const std::string& name) { known_.try_emplace(id, name); }
+  void forget(const Uuid& id) { known_.erase(id); }
   std::string name(const std::string& name, const Uuid& id) const {
     if (!name.empty()) return name;
-    for (const auto& [known_id, known_name] : known_)
-      if (known_id == id) return known_name;
-    return "?";
+    const auto found = known_.find(id);
+    return found == known_.end() ? "?" : found->second;
   }
 
  private:
-  std::vector<std::pair<Uuid, std::string>> known_;
+  std::map<Uuid, std::string> known_;
 };
 
 }  // namespace fencepost::scenario

@@ -80,10 +80,18 @@ WorkersEnd idle_or_exited(const Workers& workers) {
 
 WorkersEnd run_until_idle(Workers& workers, WorkerHost& host, bool is_final) {
   constexpr int rotations_max = 5000;
+  constexpr int short_run_rotations = 100;
   std::map<std::uint64_t, std::size_t> seen;  // with the length of the trace
-  std::set<std::uint64_t> waited_in;
+  std::set<std::uint64_t> waited_in, seen_without_logs;
   for (int rotation = 0; rotation < rotations_max; ++rotation) {
-    const std::uint64_t key = workers.key(host.stepper().stage(), host.look(), false);
+    // A long run reads the logs only once the rest has repeated, and so finds a cycle a lap later.
+    const Stage& stage = host.stepper().stage();
+    if (rotation >= short_run_rotations &&
+        seen_without_logs.insert(workers.key_without_logs(stage, host.look())).second) {
+      run_rotation(workers, host);
+      continue;
+    }
+    const std::uint64_t key = workers.key(stage, host.look(), false);
     const auto [earlier, is_new] = seen.emplace(key, host.trace.size());
     if (is_new && run_rotation(workers, host)) continue;
     if (!host.may_go_on()) return {WorkersEnd::Kind::unknown};

@@ -356,8 +356,8 @@ void StateKey::add_rows(Digest& digest, const std::string& table,
   }
 }
 
-std::uint64_t StateKey::of(std::span<const Instance> instances, std::span<const LateMessage> late,
-                           bool uses_symmetry) {
+Digest StateKey::without_logs(std::span<const Instance> instances,
+                              std::span<const LateMessage> late, bool uses_symmetry) {
   Digest digest;
   std::vector<std::int64_t> unordered;
   for (const Instance& it : instances)
@@ -384,6 +384,12 @@ std::uint64_t StateKey::of(std::span<const Instance> instances, std::span<const 
     unordered.push_back(key_of(own));
   }
   add_unordered(digest, std::move(unordered));
+  return digest;
+}
+
+std::uint64_t StateKey::of(std::span<const Instance> instances, std::span<const LateMessage> late,
+                           bool uses_symmetry) {
+  Digest digest = without_logs(instances, late, uses_symmetry);
   for (const minibroker::PartitionState& it : view_.partitions) add_log(digest, it);
   if (view_.tables != nullptr)
     for (const minibroker::PartitionState& it : *view_.tables)

@@ -54,6 +54,9 @@ class StateKey {
   std::uint64_t of(const Instance& instance);
   std::uint64_t of(std::span<const Instance> instances, std::span<const LateMessage> late,
                    bool uses_symmetry);
+  // The part whose cost does not grow with the logs and tables. Equal keys have equal parts.
+  Digest without_logs(std::span<const Instance> instances, std::span<const LateMessage> late,
+                      bool uses_symmetry);
 
  private:
   void add_epoch(Digest& digest, client::ProducerIdentity identity,

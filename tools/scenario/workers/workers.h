@@ -49,6 +49,9 @@ class Workers {
                                   bool uses_symmetry = true) const {
     return StateKey(plan_->rules, stage, view).of(instances_, late_, uses_symmetry);
   }
+  [[nodiscard]] std::uint64_t key_without_logs(const Stage& stage, const ClusterView& view) const {
+    return StateKey(plan_->rules, stage, view).without_logs(instances_, late_, false).value();
+  }
 
  private:
   struct Plan {

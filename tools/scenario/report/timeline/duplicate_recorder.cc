@@ -17,9 +17,8 @@ constexpr std::size_t unanswered_produces_max = 4096;
 std::string produced_topic_name(const minibroker::Cluster& cluster,
                                 const protocol::ProduceRequest::TopicProduceData& data) {
   if (!data.name.empty()) return data.name;
-  for (const auto& [name, topic] : cluster.world().controller().topics())
-    if (topic.id == data.topic_id) return name;
-  return "";
+  const minibroker::TopicImage* topic = cluster.world().controller().find_topic(data.topic_id);
+  return topic == nullptr ? "" : topic->name;
 }
 
 }  // namespace

@@ -24,26 +24,29 @@ bool LogScanner::extends(const minibroker::Replica& replica, const Mark& mark) {
 std::vector<ChangedReplica> LogScanner::scan(const minibroker::Cluster& cluster) {
   std::vector<ChangedReplica> changed;
   for (const int id : cluster.broker_ids()) {
-    const auto& hosted = cluster.world().replicas(id).all();
-    std::map<TopicPartition, Mark>& marks = marks_[id];
-    std::size_t written = 0;
-    for (const auto& [partition, replica] : hosted) {
-      if (replica.log.log_end_offset() == 0) continue;
-      ++written;
+    const minibroker::Replicas& hosted = cluster.world().replicas(id);
+    auto& [count, marks] = brokers_[id];
+    auto partitions = hosted.changed_since(std::exchange(count, hosted.change_count()));
+    if (!partitions) {
+      partitions.emplace(std::from_range, std::views::keys(marks));
+      for (const auto& [partition, replica] : hosted.all())
+        if (replica.log.log_end_offset() > 0) partitions->insert(partition);
+    }
+    std::vector<ChangedReplica> emptied;
+    for (const TopicPartition& partition : *partitions) {
+      const minibroker::Replica* replica = hosted.find(partition);
+      if (replica == nullptr || replica->log.log_end_offset() == 0) {
+        if (const auto known = marks.extract(partition))
+          emptied.push_back({id, partition, replica, known.mapped().end, true});
+        continue;
+      }
       Mark& mark = marks[partition];
-      const Mark now = mark_of(replica);
+      const Mark now = mark_of(*replica);
       if (now == mark) continue;
-      changed.push_back({id, partition, &replica, mark.end, !extends(replica, mark)});
+      changed.push_back({id, partition, replica, mark.end, !extends(*replica, mark)});
       mark = now;
     }
-    if (written == marks.size()) continue;
-    std::erase_if(marks, [&](const auto& entry) {
-      const auto found = hosted.find(entry.first);
-      const minibroker::Replica* replica = found == hosted.end() ? nullptr : &found->second;
-      if (replica != nullptr && replica->log.log_end_offset() > 0) return false;
-      changed.push_back({id, entry.first, replica, entry.second.end, true});
-      return true;
-    });
+    changed.append_range(emptied);
   }
   return changed;
 }

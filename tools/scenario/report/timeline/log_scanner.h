@@ -1,4 +1,5 @@
-// Finds the replicas that changed since the last scan. The cost does not depend on log length.
+// Finds the replicas that changed since the last scan. The cost does not depend on log length,
+// or on the replicas that stayed as they were.
 #pragma once
 
 #include <cstdint>
@@ -38,7 +39,12 @@ class LogScanner {
   static Mark mark_of(const minibroker::Replica& replica);
   static bool extends(const minibroker::Replica& replica, const Mark& mark);
 
-  std::map<int, std::map<TopicPartition, Mark>> marks_;
+  struct ScannedBroker {
+    std::int64_t change_count = 0;
+    std::map<TopicPartition, Mark> marks;
+  };
+
+  std::map<int, ScannedBroker> brokers_;
 };
 
 }  // namespace fencepost::scenario

@@ -46,14 +46,11 @@ bool carries_acknowledgements(ApiKey key, const SharedBytes& frame) {
 const TopicNames& MessageRecorder::topic_names() {
   const minibroker::Controller& controller = cluster_.world().controller();
   if (std::exchange(names_version_, controller.version()) == controller.version()) return names_;
-  protocol::MetadataResponse metadata;
-  for (const auto& [name, topic] : controller.topics()) {
-    auto& it = metadata.topics.emplace_back();
-    it.name = name;
-    it.topic_id = topic.id;
+  for (const std::string& name : differences(named_topics_, controller.topics())) {
+    if (const auto* topic = named_topics_.find(name)) names_.forget(topic->id);
+    if (const auto* topic = controller.topics().find(name)) names_.learn(topic->id, name);
   }
-  names_ = {};
-  names_.learn(metadata);
+  named_topics_ = controller.topics();
   return names_;
 }
 

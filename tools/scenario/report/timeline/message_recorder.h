@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "minibroker/cluster.h"
+#include "minibroker/controller/metadata_image.h"
 #include "minibroker/faults/observer.h"
 #include "tools/scenario/report/timeline/event.h"
 #include "tools/scenario/traffic/topic_names.h"
@@ -44,6 +45,7 @@ class MessageRecorder {
   TimelineSink sink_;
   TopicNames names_;
   std::int64_t names_version_ = -1;
+  minibroker::TopicImages named_topics_;
   std::map<std::pair<std::int64_t, std::int32_t>, Pending> pending_;  // by connection and request
   std::map<std::pair<std::int64_t, protocol::ApiKey>, std::string> polls_;
 };

@@ -87,11 +87,18 @@ void StateRecorder::scan_brokers() {
 void StateRecorder::scan_partitions() {
   const minibroker::Controller& controller = cluster_.world().controller();
   if (std::exchange(metadata_version_, controller.version()) == controller.version()) return;
-  for (const auto& [name, topic] : controller.topics())
-    for (std::int32_t i = 0; i < std::ssize(topic.partitions) && !topic.is_internal(); ++i)
-      partitions_.try_emplace({name, i});
-  for (const auto& [partition, known] : partitions_) scan_partition(partition);
-  std::erase_if(partitions_, [](const auto& entry) { return entry.second.is_null(); });
+  for (const std::string& name : differences(topics_, controller.topics())) {
+    const minibroker::TopicImage* topic = controller.topics().find(name);
+    if (topic != nullptr && !topic->is_internal())
+      for (std::int32_t i = 0; i < std::ssize(topic->partitions); ++i)
+        partitions_.try_emplace({name, i});
+    auto it = partitions_.lower_bound({name, 0});
+    while (it != partitions_.end() && it->first.topic == name) {
+      scan_partition(it->first);
+      it = it->second.is_null() ? partitions_.erase(it) : std::next(it);
+    }
+  }
+  topics_ = controller.topics();
 }
 
 void StateRecorder::scan_partition(const TopicPartition& partition) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "minibroker/cluster.h"
+#include "minibroker/controller/metadata_image.h"
 #include "tools/scenario/report/timeline/event.h"
 #include "tools/scenario/report/timeline/eviction_recorder.h"
 #include "tools/scenario/report/timeline/log_scanner.h"
@@ -35,6 +36,7 @@ class StateRecorder {
   TimelineSink sink_;
   LogScanner logs_;
   std::int64_t metadata_version_ = -1;
+  minibroker::TopicImages topics_;  // at that version
   std::map<int, minibroker::NodeState> brokers_;
   std::map<TopicPartition, nlohmann::ordered_json> partitions_;
   std::map<std::string, minibroker::GroupState> groups_;
