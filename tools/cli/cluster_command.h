@@ -86,7 +86,7 @@ class ClusterCommand {
     asio::co_spawn(io_, keep(std::move(task), &result), asio::detached);
     run_until([&result] { return result.has_value(); });
     if (result.has_value()) return result;
-    is_interrupted_ = false;
+    go_on();
     on_interrupt();
     run_until([&result] { return result.has_value(); });
     return result;
@@ -110,6 +110,8 @@ class ClusterCommand {
   bool wait_until(const std::function<bool()>& done, Duration patience);
   // Whether SIGINT or SIGTERM came.
   bool is_interrupted() const { return is_interrupted_; }
+  // Lets coroutines run again after a signal, until the next one.
+  void go_on() { is_interrupted_ = false; }
 
  private:
   ClusterCommand() = default;

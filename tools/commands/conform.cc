@@ -290,6 +290,10 @@ bool remove_programs(ClusterCommand* command, const conform::Side& side,
                      const ConformOptions& options) {
   if (command == nullptr) return true;
   const std::string prefix = options.match.run_name + "-";
+  if (command->is_interrupted()) {
+    complain("fencepost conform: the topics and groups {}* were not deleted\n", prefix);
+    return false;
+  }
   scenario::RunNames names{.prefix = prefix, .searches = options.guest.cleans};
   for (const std::string& id : side.transactional_ids)
     if (options.guest.cleans && id.starts_with(prefix)) names.transactional_ids.insert(id);

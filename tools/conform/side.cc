@@ -13,16 +13,25 @@ class ClusterSide : public Side {
 
   client::ClusterClient& client() override { return command_.cluster(); }
   bool is_simulated() const override { return false; }
-  bool is_interrupted() const override { return command_.is_interrupted() || !obstacle.empty(); }
+  bool is_interrupted() const override { return is_stopping_ || !obstacle.empty(); }
   void start(asio::awaitable<void> work) override {
     asio::co_spawn(command_.io(), std::move(work), asio::detached);
   }
   bool run_until(const std::function<bool()>& done, Duration patience) override {
-    return command_.wait_until(done, patience);
+    const Instant end = now() + patience;
+    command_.wait_until(done, patience);
+    // Requests under way refer to their program, and can still create something to clean up. So
+    // only a second signal ends this wait.
+    if (command_.is_interrupted() && !std::exchange(is_stopping_, true)) {
+      command_.go_on();
+      command_.wait_until(done, end - now());
+    }
+    return done();
   }
 
  private:
   tools::ClusterCommand& command_;
+  bool is_stopping_ = false;
 };
 
 asio::awaitable<void> wait(client::Clock& clock, Duration patience, std::shared_ptr<bool> is_over) {

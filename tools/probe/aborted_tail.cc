@@ -15,6 +15,7 @@ namespace {
 
 constexpr std::int32_t marker_fetch_bytes = 128;
 constexpr std::int64_t tail_reach_max = 4096;  // in offsets
+constexpr std::size_t remembered_aborts_max = 256;
 
 // Takes the batches that follow the tail, up to `end`.
 void extend_tail(const client::FetchedBatches& fetched, std::int64_t end, AbortedTail& tail) {
@@ -25,9 +26,10 @@ void extend_tail(const client::FetchedBatches& fetched, std::int64_t end, Aborte
     if (kinds[i] == &client::LagCounts::aborted) {
       tail.records += header.record_count;
     } else if (is_marker(fetched.batches[i], protocol::ControlType::abort)) {
-      tail.since_ms = tail.transactions++ > 0 ? tail.last_abort_ms : header.max_timestamp;
-      tail.last_abort_ms = header.max_timestamp;
-      tail.producer_id = header.producer_id;
+      ++tail.transactions;
+      tail.aborts.push_back(
+          {header.producer_id, header.max_timestamp, tail.end_offset, tail.records});
+      if (tail.aborts.size() > remembered_aborts_max) tail.aborts.pop_front();
       tail.transactional_id.clear();
     } else {
       tail = {tail.end_offset, tail.end_offset};
@@ -73,6 +75,7 @@ void TailSurvey::add(const TopicPartition& partition, const client::LogBounds& l
   if (before != earlier.end() && before->second.end_offset >= log.log_start_offset &&
       before->second.end_offset <= end)
     known = before->second;
+  known.has_new_commit = false;
   if (known.end_offset < end)
     jobs_.push_back({partition, known, end});
   else
@@ -157,6 +160,24 @@ asio::awaitable<AbortedTails> TailSurvey::run() {
 }
 
 }  // namespace
+
+void AbortedTail::start_after(std::int64_t commit_ms) {
+  if (aborts.empty() || aborts.front().time_ms > commit_ms) return;
+  Abort last;
+  for (; !aborts.empty() && aborts.front().time_ms <= commit_ms; aborts.pop_front())
+    last = aborts.front();
+  for (Abort& it : aborts) it.records -= last.records;
+  first_offset = last.end_offset;
+  records -= last.records;
+  transactions = std::ssize(aborts);
+  may_be_longer = false;
+  has_new_commit = true;
+}
+
+bool AbortedTail::has_one_culprit() const {
+  return aborts.size() < 2 ||
+         std::ranges::count(aborts, aborts.back().producer_id, &Abort::producer_id) > 1;
+}
 
 bool is_marker(const protocol::RecordBatchView& batch, protocol::ControlType type) {
   const auto marker = protocol::read_marker(batch);

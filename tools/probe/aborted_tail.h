@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <string>
 
@@ -12,6 +13,13 @@
 
 namespace fencepost::tools::txn {
 
+struct Abort {
+  std::int64_t producer_id = -1;
+  std::int64_t time_ms = -1;  // by the broker's clock
+  std::int64_t end_offset = 0;
+  std::int64_t records = 0;  // in the tail up to here
+};
+
 // The offsets just below the last stable offset that hold neither a commit nor a readable record.
 struct AbortedTail {
   std::int64_t first_offset = 0;
@@ -19,14 +27,18 @@ struct AbortedTail {
   std::int64_t records = 0;
   std::int64_t transactions = 0;
   bool may_be_longer = false;         // than the part that was read
-  std::int64_t producer_id = -1;      // of the last abort
-  std::int64_t last_abort_ms = -1;    // by the broker's clock
-  std::int64_t since_ms = -1;         // the abort before that one, if it was read
-  std::string transactional_id = {};  // empty if it is not known
+  std::deque<Abort> aborts = {};      // the newest of `transactions`
+  std::string transactional_id = {};  // of the last abort's producer; empty if it is not known
+  bool has_new_commit = false;        // start_after() has shortened it since it was read
 
+  // Leaves out the aborts before a commit that their producer has made elsewhere.
+  void start_after(std::int64_t commit_ms);
+  // False if the last producer has aborted only once here. That is how a restart loop with new
+  // transactional ids looks, but also a service whose jobs each have their own.
+  [[nodiscard]] bool has_one_culprit() const;
   // One abort is routine, for example after a rebalance.
   [[nodiscard]] bool is_suspect() const {
-    return records > 0 && (transactions > 1 || may_be_longer);
+    return records > 0 && !aborts.empty() && (transactions > 1 || may_be_longer);
   }
 };
 

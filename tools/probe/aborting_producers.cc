@@ -90,22 +90,21 @@ asio::awaitable<std::map<std::int64_t, CommitPlaces>> find_commit_places(
 
 client::LogScan commit_scan(const CommitPlace& place, std::int64_t reach, std::int64_t producer_id,
                             AbortingProducer* producer) {
-  return {place.partition, std::max(place.end - reach, place.log_start),
-          [=, end = place.end](const protocol::RecordBatchView& batch) {
-            const protocol::RecordBatchHeader& header = batch.header();
-            if (header.producer_id == producer_id &&
-                is_marker(batch, protocol::ControlType::commit))
-              producer->committed_ms = std::max(producer->committed_ms, header.max_timestamp);
-            return header.last_offset() + 1 < end;
-          }};
+  return {
+      place.partition, std::max(place.end - reach, place.log_start),
+      [=, end = place.end](const protocol::RecordBatchView& batch) {
+        const protocol::RecordBatchHeader& header = batch.header();
+        if (header.producer_id == producer_id && is_marker(batch, protocol::ControlType::commit))
+          producer->committed_ms = std::max(producer->committed_ms, header.max_timestamp);
+        return header.last_offset() + 1 < end;
+      }};
 }
 
 asio::awaitable<void> read_commits(client::ClusterClient& cluster, AbortingProducers* producers,
                                    std::set<TopicPartition> partitions,
                                    client::ReadBudget* budget) {
-  if (partitions.empty() || std::ranges::all_of(*producers, [](const auto& it) {
-        return it.second.committed_ms >= 0;
-      }))
+  if (partitions.empty() ||
+      std::ranges::all_of(*producers, [](const auto& it) { return it.second.committed_ms >= 0; }))
     co_return;
   const auto places = co_await find_commit_places(cluster, producers, std::move(partitions));
   for (const std::int64_t reach : {4, 256}) {  // in offsets; the first is cheap with large records
@@ -134,8 +133,8 @@ asio::awaitable<void> judge_aborting_producers(client::ClusterClient& cluster,
     }
   if (suspects.empty()) co_return;
   for (const TopicPartition& it : suspects) {
-    std::int64_t& since_ms = producers[tails->at(it).producer_id].since_ms;
-    since_ms = std::min(since_ms, tails->at(it).since_ms);
+    std::int64_t& since_ms = producers[tails->at(it).aborts.back().producer_id].since_ms;
+    since_ms = std::min(since_ms, tails->at(it).aborts.front().time_ms);
   }
   co_await ask_coordinators(cluster, &producers, &others);
   std::erase_if(others, [&suspects](const TopicPartition& it) {
@@ -144,9 +143,9 @@ asio::awaitable<void> judge_aborting_producers(client::ClusterClient& cluster,
   co_await read_commits(cluster, &producers, std::move(others), budget);
   for (const TopicPartition& it : suspects) {
     AbortedTail& tail = tails->at(it);
-    const AbortingProducer& producer = producers.at(tail.producer_id);
+    const AbortingProducer& producer = producers.at(tail.aborts.back().producer_id);
     tail.transactional_id = producer.transactional_id;
-    if (producer.committed_ms >= tail.since_ms) tail = {tail.end_offset, tail.end_offset};
+    tail.start_after(producer.committed_ms);
   }
 }
 

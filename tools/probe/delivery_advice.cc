@@ -19,7 +19,7 @@ void add_abort_rows(const client::PartitionLag& lag, const AbortedTail& tail, bo
                     Table& table) {
   const std::string subject = to_string(lag.partition);
   const std::string producer = tail.transactional_id.empty()
-                                   ? "with the id " + std::to_string(tail.producer_id)
+                                   ? "with the id " + std::to_string(tail.aborts.back().producer_id)
                                    : tail.transactional_id;
   table.rows.push_back(
       {subject, std::string("aborted"),
@@ -88,7 +88,10 @@ void add_stuck_rows(const ClusterOptions& connection, const client::PartitionLag
   add(worst, "caution",
       "it skips every record of that partition from the first unread one up to and including "
       "OFFSET. Those before OFFSET are good, so save them first unless the consumer has processed "
-      "them");
+      "them. Keep the Committed column, and probe again before you start the consumers: old "
+      "offsets "
+      "can expire as soon as the members leave, and each that is gone needs --to-offset with its "
+      "value");
 }
 
 }  // namespace

@@ -42,7 +42,9 @@ Steps usual_steps(const ClusterOptions& connection, const GroupCheck& check,
           "cluster to which MirrorMaker copies the group's offsets. If the consumer reads a topic "
           "that is not listed here, give it auto.offset.reset=earliest first");
     case GroupVerdict::rebalancing:
-      return advice("check whether the members restart, or exceed max.poll.interval.ms");
+      return advice(
+          "read the members' logs: they may exceed max.poll.interval.ms, or crash on one record, "
+          "which tools/RUNBOOK.md shows how to give up");
     case GroupVerdict::falling_behind:
       return advice("speed the consumer up, or add members, before retention deletes its records");
     case GroupVerdict::waiting_for_replicas:

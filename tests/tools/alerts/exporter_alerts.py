@@ -177,6 +177,8 @@ def judge(seed, program, event=None):
         causes += "|open_transaction"  # this user sees neither min.insync.replicas nor that a marker is due
     if event == "under_min_isr" and doubts_offsets_log(history):
         causes += "|broker_unavailable"
+    if event == "only_aborts" and history["changes_id"]:
+        severity = "warning"  # no producer aborts twice
     if event == "protected_topic":
         causes += "|no_committed_offset"  # the group's members have left, and it shows no offset
     if cannot_tell_expiry(event, history):

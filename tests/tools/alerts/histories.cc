@@ -175,6 +175,7 @@ class MonitoredHistory : public LiveCluster {
             {"has_acls", !drawn_.acls.empty()},
             {"rights", to_string(rights_)},
             {"lists_transactions", offers(drawn_, protocol::ApiKey::list_transactions)},
+            {"changes_id", plan.changes_id},
             {"group", options_.group},
             {"records", record_fates()},
             {"runs", runs_}};
@@ -231,7 +232,7 @@ class MonitoredHistory : public LiveCluster {
         {"deleted_group", [this] { delete_dead_consumer(); }},
         {"only_aborts", [this] { pipeline_.aborts = true; }},
         {"offset_beyond_end", [this] { let_log_pass_offset(); }},
-        {"rollbacks", [this] { pipeline_.rolls_back = true; }},
+        {"rollbacks", [this] { pipeline_.rollbacks = chance(2) ? 1 : 7; }},
         {"expired_offsets", [this] { freeze_and_stop(); }},
         {"expired_consumer_group", [this] { freeze_and_stop(); }},
         {"expired_after_reset", [this] { reset_stopped_consumer(); }},

@@ -402,6 +402,7 @@ TEST_CASE("The first limit that names a group applies, also to its page", "[expo
   CHECK(it.after(5) == "stuck pages");
   it.limits = limits_of({"3m", "[fg]=2h", "g=1m"});
   forget_unwanted({}, it.limits, to_timestamp(it.now), it.groups);
+  CHECK(it.limits.unused({"g"}) == std::set<std::string>{"g=1m"});
   CHECK(it.after(110).empty());
   CHECK(it.after(10) == "stuck pages");
 }

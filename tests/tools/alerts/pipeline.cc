@@ -79,8 +79,8 @@ asio::awaitable<bool> Pipeline::run_transaction(client::TransactionalSession* pr
   uncommitted_.clear();
   std::vector<TopicPartition> written(static_cast<std::size_t>(partitions));
   for (int index = 0; TopicPartition & it : written) it = {"data", index++};
-  if (rolls_back) {
-    aborts = commits % 3 == 0;
+  if (rollbacks > 0) {
+    aborts = commits % (rollbacks + 1) != 0;
     written = {{"data", aborts ? 1 : 0}};
   }
   const ProducerStep add = [&](client::ProducerOverrides overrides) {

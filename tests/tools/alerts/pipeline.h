@@ -55,8 +55,8 @@ class Pipeline {
   ConsumerFate consumer_fate = ConsumerFate::works;
   bool ends_transactions = true;
   bool aborts = false;
-  // Every third transaction is aborted, and only those write to partition 1.
-  bool rolls_back = false;
+  // If set, this many aborts follow each commit, and only they write to partition 1.
+  int rollbacks = 0;
   bool commits_too_low = false;
   int commits = 0;
   int offset_commits = 0;

@@ -1,6 +1,7 @@
 #include "tools/probe/exporter/exporter.h"
 
 #include <mutex>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -88,6 +89,7 @@ Result<void> run_exporter(ClusterCommand& command, const ExporterOptions& option
   say("serving http://" + to_string(*address) + "/metrics");
 
   std::set<std::string> logged;
+  bool has_listed_groups = false;
   // The first check does not watch, so that the first scrape finds a result.
   for (checking.watch = {};; checking.watch = watch) {
     const Instant next = command.clock().now() + checking.watch;
@@ -100,6 +102,10 @@ Result<void> run_exporter(ClusterCommand& command, const ExporterOptions& option
                     problem_metrics(*groups, checks, *result, saved.ok()) +
                     (options.is_per_partition ? lag_metrics(checks) : ""));
     log_obstacles(*result, checks, saved, logged);
+    if (result->ok() && !std::exchange(has_listed_groups, true))
+      for (const std::string& it :
+           limits->unused(std::ranges::to<std::vector>(std::views::keys(*groups))))
+        complain("fencepost probe: --stalled-after '{}' applies to no group so far\n", it);
     if (!command.wait(next - command.clock().now())) return {};
   }
 }

@@ -63,7 +63,7 @@ RecordLoss follow_invalid_offset(const GroupCheck& check, const client::Partitio
 bool has_only_aborted(const PartitionMemory& memory, const GroupCheck& check,
                       const client::PartitionLag& lag) {
   const auto tail = check.aborted.find(lag.partition);
-  return tail != check.aborted.end() &&
+  return tail != check.aborted.end() && !tail->second.has_new_commit &&
          (memory.stable_end < 0 || tail->second.first_offset <= memory.stable_end);
 }
 
@@ -146,12 +146,16 @@ bool should_have_offset(const PartitionMemory& memory, const GroupCheck& check,
 
 std::optional<StallCause> stall_excuse(const PartitionMemory& memory, const GroupCheck& check,
                                        const client::PartitionLag& lag, const TopicStanding& topic,
-                                       const OffsetMovement& movement) {
+                                       const OffsetMovement& movement, const CheckTime& time) {
   if (topic.is_given_up && check.description.has_members()) return StallCause::unsubscribed;
   if (!topic.has_offsets || !memory.owes_offset) return StallCause::no_committed_offset;
   if (memory.rewinds > 0 && memory.rewinds <= intended_rewinds_max && movement.has_risen)
     return StallCause::replaying;
   if (memory.waiting == Waiting::unchecked_offsets) return StallCause::unchecked_lag;
+  if (const auto tail = check.aborted.find(lag.partition);
+      tail != check.aborted.end() && !tail->second.has_one_culprit() &&
+      time.now_ms - tail->second.aborts.back().time_ms < time.stalled_after_ms)
+    return StallCause::only_aborts;
   if (lag.behind_transaction == 0 && lag.verdict != client::LagVerdict::only_aborts &&
       may_commit_too_low(memory, check, lag))
     return StallCause::one_too_low;
@@ -225,7 +229,7 @@ RecordLoss PartitionMemory::observe(const GroupCheck& check, const client::Parti
     rewinds = 0;
   else if (!is_pausing)
     stall.extend(time, stall_cause(*this, check, lag),
-                 stall_excuse(*this, check, lag, topic, movement));
+                 stall_excuse(*this, check, lag, topic, movement, time));
   // An earlier process may have seen records wait here before they were deleted.
   const bool is_overtaken = furthest >= 0 && furthest + 1 < log.log_start_offset && !is_abandoned;
   has_kept_up = has_kept_up || (waiting == Waiting::nothing && !is_overtaken) ||

@@ -34,15 +34,28 @@ Result<StallLimits> StallLimits::parse(const std::vector<std::string>& values, D
     if (sign == 0) return refuse("name the groups before '='");
     const Result<NameFilter> groups = make_name_filter({{value.substr(0, sign)}, {}});
     if (!groups) return refuse(groups.error().text);
-    limits.rules_.push_back({*groups, length});
+    limits.rules_.push_back({value, *groups, length});
   }
   return limits;
 }
 
-StallLimit StallLimits::of(const std::string& group) const {
+const StallLimits::Rule* StallLimits::rule_for(const std::string& group) const {
   for (const Rule& it : rules_)
-    if (it.matches(group)) return {it.length.value_or(usual_.length), !it.length};
-  return usual_;
+    if (it.matches(group)) return &it;
+  return nullptr;
+}
+
+StallLimit StallLimits::of(const std::string& group) const {
+  const Rule* rule = rule_for(group);
+  return rule == nullptr ? usual_ : StallLimit{rule->length.value_or(usual_.length), !rule->length};
+}
+
+std::set<std::string> StallLimits::unused(const std::vector<std::string>& groups) const {
+  std::set<std::string> values;
+  for (const Rule& it : rules_) values.insert(it.text);
+  for (const std::string& group : groups)
+    if (const Rule* rule = rule_for(group)) values.erase(rule->text);
+  return values;
 }
 
 }  // namespace fencepost::tools::txn

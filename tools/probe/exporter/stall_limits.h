@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,12 +25,17 @@ class StallLimits {
 
   // The first pattern that matches the whole name decides.
   [[nodiscard]] StallLimit of(const std::string& group) const;
+  // The values whose pattern decides for none of these groups.
+  [[nodiscard]] std::set<std::string> unused(const std::vector<std::string>& groups) const;
 
  private:
   struct Rule {
+    std::string text;
     NameFilter matches;
     std::optional<Duration> length;  // empty: standby
   };
+
+  [[nodiscard]] const Rule* rule_for(const std::string& group) const;
 
   StallLimit usual_;
   std::vector<Rule> rules_;
