@@ -141,7 +141,9 @@ def case_reports() -> None:
     assert sorted(it["record"]["value"] for it in trial["findings"]) == ["<i>21", "<i>22", "<i>23"], trial
     assert Path(trial["logs"], "A1.log").exists()
     assert "<i>23" in ElementTree.parse("out.xml").findtext(".//failure", "")
-    assert "&lt;i&gt;23" in Path("out.html").read_text()
+    page = Path("out.html").read_text()
+    assert "&lt;i&gt;23" in page
+    assert page.index('<summary class="violation"') < page.index("<h2>Trials") and 'href="#trial-1"' in page and 'id="trial-1"' in page
     assert run(["bash", "-c", trial["replay"]], 1).startswith("FAIL: 3 records copied from aborted input")
 
 

@@ -50,7 +50,7 @@ def runs_an_experiment(student, fencepost):
     assert shown_digest(student) == native_digest(fencepost, "00-idempotent-retry")
     student.sees(".c-viewer", "payments-0")
     student.press("ArrowRight")
-    student.sees(".c-viewer", "Step 2 of 3")
+    student.sees(".c-viewer", "Step 5 of 7")
     student.choose("Side by side")
     student.sees(".c-viewer", "recognises a duplicate")
     lowest = "[...document.querySelectorAll('.detail')].at(-1).getBoundingClientRect().bottom"

@@ -57,7 +57,7 @@ def does_the_lab_and_gets_full_marks(student, fencepost):
             student.visit(page)
             student.until("document.querySelector('.c-diagram').naturalWidth")
             student.choose("Run")
-            student.sees(".c-viewer", "Step 1 of")
+            student.sees(".c-viewer", "Step ")
     student.visit(link)
     for points in (2, 4, 9, 11, 13, 15, 17, 19):
         student.go_on()

@@ -1,10 +1,13 @@
 #!/usr/bin/env python3
 """The timeline page in a browser: that of a run, and the live one of a served cluster.
 
-usage: page.py FENCEPOST
+usage: page.py FENCEPOST [KAFKA_VERSION]
+With a version, it only draws a run on a real broker, on PORT (default 21500) and the next port.
 """
+import os
 import pathlib
 import shutil
+import socket
 import struct
 import subprocess
 import sys
@@ -13,6 +16,8 @@ import tempfile
 import browser
 import cases
 from cluster_process import ClusterProcess, connect, read_frame, request
+from real_broker import Processes
+from wire_client import WireClient
 
 SCENARIOS = pathlib.Path(__file__).parents[2] / "scenarios"
 DELETE_TOPICS = 20
@@ -46,7 +51,7 @@ def steps_are_walked_through(fencepost, page, folder):
     page.ask("document.getElementById('step-11').click()")
     page.wait("document.querySelectorAll('#moment .batch').length === 2")
     assert page.ask("location.hash") == "#variant=plain&step=11"
-    assert texts(page, "#where") == ["Step 6 of 9"]
+    assert texts(page, "#where") == ["Step 11 of 16"]
     assert "old snapshot" in texts(page, ".result.harm")[0]
     assert page.ask("document.querySelector('.batch.changed .producer').innerText") == "O1"
     page.press("ArrowLeft")
@@ -67,17 +72,17 @@ def a_prediction_comes_before_the_answer(fencepost, page, folder):
 
 def variants_line_up(fencepost, page, folder):
     open_run(page, fencepost, folder, SCENARIOS / "00-idempotent-retry.yaml")
-    assert texts(page, ".story .number") == ["1", "2", "3"]
+    assert texts(page, ".story .number") == ["2", "5", "7"]
     page.press("ArrowRight")
     page.click("#tab-side-by-side")
-    assert texts(page, "#where") == ["Step 5 of 6"] and not texts(page, ".pause")
+    assert texts(page, "#where") == ["Step 5 of 7"] and not texts(page, ".pause")
     assert texts(page, ".sequence .detail") == [
         "offset 1", "producer id 0, epoch 0, sequence 0", "offset 0",
         "producer id 1, epoch 0, sequence 0", "offset 1"]
     assert [it.count("recognises a duplicate") for it in texts(page, "#moment > section")] == [0, 1, 0]
     page.click("#tab-idempotent")
     assert page.ask("location.hash") == "#variant=idempotent&step=6"
-    assert texts(page, "#where") == ["Step 3 of 4"]
+    assert texts(page, "#where") == ["Step 6 of 7"]
     open_run(page, fencepost, folder, SCENARIOS / "10-unstable-offsets.yaml",
              "#variant=unstable&variant=stable&step=5")
     assert [it.split()[1] for it in texts(page, "#moment .title")] == ["offset_fetch"] * 2
@@ -107,9 +112,14 @@ def a_failure_stands_in_front(fencepost, page, folder):
 
 
 def the_logs_of_a_real_run_are_drawn(fencepost, page, folder):
-    cluster = ClusterProcess(fencepost)
+    with Processes(sys.argv[2]) if sys.argv[2:] else ClusterProcess(fencepost) as it:
+        host, port = it.start_broker(int(os.environ.get("PORT", "21500"))) if sys.argv[2:] else it.address
+        compare_with_simulation(fencepost, page, folder, f"{host}:{port}")
+
+
+def compare_with_simulation(fencepost, page, folder, bootstrap):
     drawn = []
-    for options in [], ["--bootstrap", cluster.bootstrap]:
+    for options in [], ["--bootstrap", bootstrap]:
         html = pathlib.Path(folder) / f"logs-{len(options)}.html"
         subprocess.run([fencepost, "run", SCENARIOS / "01-visibility.yaml", "--html", html, *options],
                        check=True, capture_output=True, timeout=60)
@@ -119,7 +129,6 @@ def the_logs_of_a_real_run_are_drawn(fencepost, page, folder):
             page.ask(f"document.querySelectorAll('.story .number')[{index}].click()")
             drawn[-1].append(texts(page, ".log .record, .log .fate, .log .line"))
     assert drawn[0] == drawn[1] and "ABORT" in drawn[1][-1], drawn
-    assert cluster.end() == (0, "")
 
 
 def a_served_cluster_is_followed(fencepost, page, _):
@@ -149,6 +158,52 @@ def the_live_page_has_what_happened_before_it_opened(fencepost, page, _):
             assert texts(page, ".batch.open .record") == [f"k1=s{produce + 1}"]
     assert cluster.end() == (0, "")
     page.wait("document.getElementById('alert').textContent")
+
+
+def new_steps_move_nothing_and_lose_no_click(fencepost, page, _):
+    page.resize(1280, 620)
+    with ClusterProcess(fencepost, "--ui", "--topic", "t:2") as cluster:
+        client = WireClient(cluster.address)
+        client.write(client.init("slow"), "t", [("old", "open")])
+        for _ in range(70):
+            client.produce("t")
+        page.open(cluster.control)
+        page.wait("document.querySelector('#moment .batch.open')?.innerText.includes('old=open')")
+        assert cluster.bootstrap in texts(page, ".question")[0]
+        assert texts(page, ".unwritten")[0].endswith("t-1")
+
+        def write_and_wait():
+            where = texts(page, "#where")[0]
+            client.produce("t")
+            page.wait(f"document.getElementById('where').textContent !== '{where}'")
+
+        page.ask("document.getElementById('moment').scrollTop = 100")
+        write_and_wait()
+        assert page.ask("document.getElementById('moment').scrollTop") == 100
+        number, x, y = page.ask("""(it => [it.querySelector('.number').textContent, it.getBoundingClientRect().x + 9,
+            it.getBoundingClientRect().y + 9])([...document.querySelectorAll('.story li button')].at(-3))""")
+        page.call("Input.dispatchMouseEvent", type="mouseMoved", x=x, y=y)
+        for _ in range(5):
+            write_and_wait()
+        page.call("Input.dispatchMouseEvent", type="mousePressed", x=x, y=y, button="left", clickCount=1)
+        client.produce("t")
+        page.ask("new Promise(done => setTimeout(done, 3 * redrawPause))")
+        page.call("Input.dispatchMouseEvent", type="mouseReleased", x=x, y=y, button="left", clickCount=1)
+        page.wait(f"document.getElementById('where').textContent.startsWith('Step {number} of')")
+    page.call("Emulation.clearDeviceMetricsOverride")
+
+
+def the_live_page_finds_a_restarted_cluster(fencepost, page, _):
+    port = 21700
+    with ClusterProcess(fencepost, "--ui", port=port) as cluster:
+        assert cluster.control.endswith(f":{port + 1000}")
+        page.open(cluster.control)
+        page.wait("document.querySelector('.question')")
+        assert "restarted" not in texts(page, ".question")[0]
+    with ClusterProcess(fencepost, "--ui", port=port):
+        page.wait("document.querySelector('.question').textContent.includes('restarted')")
+    with socket.create_server(("127.0.0.1", port + 1000)), ClusterProcess(fencepost, "--ui", port=port) as cluster:
+        assert "is taken" in cluster.errors() and not cluster.control.endswith(f":{port + 1000}")
 
 
 def a_commit_is_stepped_through(fencepost, page, folder):
@@ -246,10 +301,12 @@ if __name__ == "__main__":
     if browser.program() is None or shutil.which("npm") is None:
         sys.exit(77)
     with browser.Browser() as opened, tempfile.TemporaryDirectory() as place:
-        cases.run([
+        cases.run([("the logs of a real run are drawn", the_logs_of_a_real_run_are_drawn)] if sys.argv[2:] else [
+            ("new steps move nothing, and lose no click", new_steps_move_nothing_and_lose_no_click),
+            ("the live page finds a restarted cluster", the_live_page_finds_a_restarted_cluster),
             ("the steps of a run are walked through", steps_are_walked_through),
             ("a prediction comes before the answer", a_prediction_comes_before_the_answer),
-            ("variants line up, and count their own steps", variants_line_up),
+            ("variants line up, and keep the file's numbers", variants_line_up),
             ("a clicker goes on after a click on a control", a_clicker_goes_on_after_a_click),
             ("a failure stands in front, as text", a_failure_stands_in_front),
             ("the logs of a real run are drawn", the_logs_of_a_real_run_are_drawn),

@@ -8,6 +8,8 @@
 
 #include <algorithm>
 #include <array>
+#include <asio/io_context.hpp>
+#include <asio/ip/tcp.hpp>
 #include <cerrno>
 #include <csignal>
 #include <cstdint>
@@ -196,12 +198,27 @@ Result<void> control_at(const std::string& text, ServerSettings& settings) {
   return {};
 }
 
+// The same at each start, so that an open page finds the cluster again. 0 picks a free one.
+int page_port(const ServerSettings& settings) {
+  const int port = settings.port + 1000;
+  if (settings.port == 0 || port > UINT16_MAX) return 0;
+  try {
+    asio::io_context io;
+    const asio::ip::tcp::acceptor trial(
+        io, {asio::ip::address_v4::loopback(), static_cast<std::uint16_t>(port)});
+    return port;
+  } catch (const std::system_error&) {
+    complain("fencepost serve: port {} is taken, so the page gets a free one\n", port);
+    return 0;
+  }
+}
+
 Result<void> set_addresses(const ServeOptions& options, ServerSettings& settings) {
   settings.host = options.host.value_or(settings.host);
   settings.port = options.port.value_or(settings.port);
   if (Result<void> advertised = advertise(options.advertised_host, settings); !advertised.ok())
     return advertised;
-  if (options.has_page) settings.control_port = 0;
+  if (options.has_page && options.control.empty()) settings.control_port = page_port(settings);
   return options.control.empty() ? Result<void>{} : control_at(options.control, settings);
 }
 
@@ -339,7 +356,7 @@ void add_control_options(CLI::App& command, ServeOptions& options) {
       ->envname("FENCEPOST_CONTROL_TOKEN");
   command.add_flag("--ui", options.has_page,
                    "Serve a live web page of logs, transactions and groups at the control address "
-                   "(a free port without --control)");
+                   "(without --control, at --port plus 1000)");
   command.add_option("--clock", options.clock, "With manual, only the control API advances time")
       ->check(CLI::IsMember({"real", "manual"}))
       ->capture_default_str();

@@ -76,7 +76,7 @@ TEST_CASE("The hash of topics is the one that Kafka stores", "[group][consumer]"
   Uuid id;
   id.bytes[7] = 1;
   id.bytes[15] = 2;
-  topics.update({{"topic", {id, 2}}}, 1);
+  topics.update({{"topic", TopicFacts{id, 2}}}, 1);
   CHECK(topic_hash("topic", {id, 2}) == 3814827245516331936);
   CHECK(metadata_hash({{"topic", {1, 0}}, {"gone", {1, 0}}}, topics) == 4745039242805930452);
   CHECK(metadata_hash({{"gone", {1, 0}}}, topics) == 0);

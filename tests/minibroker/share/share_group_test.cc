@@ -37,7 +37,7 @@ TEST_CASE("The share assignor leaves no member and no partition out, and is stab
   for (std::int32_t count = 1; count <= 12; ++count) {
     Random random(static_cast<std::uint64_t>(count));
     TopicDirectory topics;
-    topics.update({{"x", {Uuid{{1}}, count}}, {"y", {Uuid{{2}}, 2}}}, 1);
+    topics.update({{"x", TopicFacts{Uuid{{1}}, count}}, {"y", TopicFacts{Uuid{{2}}, 2}}}, 1);
     ShareGroup group;
     for (const auto& [name, topic] : topics.topics())
       for (std::int32_t i = 0; i < topic.partition_count; ++i)

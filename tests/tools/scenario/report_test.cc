@@ -200,7 +200,7 @@ TEST_CASE("The live history is bounded, and its base and steps leave no gap", "[
     if (event.value("key", "") == "a-0:1")
       for (const auto& batch : event["value"]["added"]) CHECK(batch["offset"] == next_offset++);
   CHECK(next_offset == 40);
-  CHECK(timeline->steps_after(timeline->newest()) == R"({"steps":[]})");
+  CHECK(timeline->steps_after(timeline->newest()).ends_with(R"(,"steps":[]})"));
 }
 
 }  // namespace fencepost::scenario

@@ -23,7 +23,7 @@ constexpr std::string_view timeline_head = R"(<!doctype html>
 body { font: 15px/1.45 system-ui, sans-serif; max-width: 76rem; margin: 2rem auto; padding: 0 1rem; }
 h1 { font-size: 1.5rem; }
 h1, p, td, summary { overflow-wrap: anywhere; }
-pre { overflow-x: auto; padding: .7rem 0; background: #8881; }
+pre { overflow-x: auto; padding: .7rem 0; background: #8881; scroll-margin-top: 4rem; }
 summary { cursor: pointer; font-weight: 600; padding: .5rem 0; }
 table { border-collapse: collapse; width: 100%; table-layout: fixed; margin: .7rem 0; }
 th { text-align: left; position: sticky; top: 0; background: Canvas; }
@@ -76,7 +76,7 @@ std::string timeline_section(const TrialResult& trial, int number, bool is_open)
   TrialResult without_requests = trial;
   without_requests.diagnosis.evidence.clear();
   return fmt::format(
-      R"(<details{0}><summary class="{1}">{2}{3}: {4}</summary><pre>{5}</pre>
+      R"(<details{0}><summary class="{1}">{2}{3}: {4}</summary><pre id="trial-{6}">{5}</pre>
 <p>A2 is the second start of instance A. out-0@5 is offset 5 in partition 0 of topic out.</p>
 <input type="checkbox" id="all-{6}"{7}> <label for="all-{6}">Show {8}</label>
 <table class="lanes"><tr><th>Time</th>{9}</tr>
@@ -93,23 +93,32 @@ std::string timeline_section(const TrialResult& trial, int number, bool is_open)
 }  // namespace
 
 std::string timeline_page(const CheckResult& result, const Options& options) {
-  std::string page =
-      fmt::format("{}<h1 class=\"{}\">{}</h1>\n<p><code>{}</code></p>\n<pre>{}</pre>\n",
-                  timeline_head, name_of(result.verdict), escape_markup(verdict_line(result)),
-                  escape_markup(join(shown_command(options.command), " ")),
-                  escape_markup(coverage_text(result)));
+  std::string leading;  // the sections of the trials that have decided the verdict
+  std::string others;
   std::string rows;
   int number = 0;
   for (const TrialResult& trial : result.trials) {
     if (trial.status == Status::not_run) continue;
-    if (!trial.history.empty())
-      page += timeline_section(trial, ++number, &trial == result.first(result.verdict));
-    rows += fmt::format(
-        "<tr><td><code>{0}</code></td><td>{1}</td><td class=\"{2}\">{2}</td></tr>\n",
-        escape_markup(trial.name), escape_markup(describe(trial.faults)), name_of(trial.status));
+    std::string name = "<code>" + escape_markup(trial.name) + "</code>";
+    if (!trial.history.empty()) {
+      (trial.status == result.verdict ? leading : others) +=
+          timeline_section(trial, ++number, &trial == result.first(result.verdict));
+      name = fmt::format("<a href=\"#trial-{}\">{}</a>", number, name);
+    }
+    rows += fmt::format("<tr><td>{0}</td><td>{1}</td><td class=\"{2}\">{2}</td></tr>\n", name,
+                        escape_markup(describe(trial.faults)), name_of(trial.status));
   }
-  return page + "<h2>Trials</h2>\n<table><tr><th>Name</th><th>Fault</th><th>Result</th></tr>\n" +
-         rows + "</table></body></html>\n";
+  return fmt::format(R"({}<h1 class="{}">{}</h1>
+<p><code>{}</code></p>
+{}<h2>Trials</h2>
+<pre>{}</pre>
+<table><tr><th>Name</th><th>Fault</th><th>Result</th></tr>
+{}</table>
+{}</body></html>
+)",
+                     timeline_head, name_of(result.verdict), escape_markup(verdict_line(result)),
+                     escape_markup(join(shown_command(options.command), " ")), leading,
+                     escape_markup(coverage_text(result)), rows, others);
 }
 
 }  // namespace fencepost::check

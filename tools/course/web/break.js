@@ -6,7 +6,7 @@ import { button, download, element, fill, folded, globals, list, notice } from "
 import { moveWords, stepWords } from "./move_words.js";
 import { findingList, showRun } from "./results.js";
 import { Runner } from "./runner.js";
-import { load, markSolved, save } from "./storage.js";
+import { markSolved, Saved } from "./storage.js";
 import { withoutTuning } from "./tuning.js";
 
 /** The step itself is highlighted above these buttons. @type {Record<string, string>} */
@@ -67,12 +67,16 @@ class Scheduler {
   #position;
   #attempt;
   #runner;
+  #saved;
 
   /** @param {Attempt} attempt */
   constructor(attempt) {
     this.#attempt = attempt;
     this.#runner = new Runner(attempt.signal);
-    const { name, exercise } = attempt;
+    const { name, exercise, signal } = attempt;
+    this.#saved = new Saved(`schedule/${name}`, /** @type {string[]} */ ([]), signal, () =>
+      this.showSaved(),
+    );
     this.nodes = [
       element("div", "c-toolbar c-play-bar", [
         this.#undo,
@@ -103,13 +107,18 @@ class Scheduler {
 
   /** @param {string[]} schedule */
   play(schedule) {
+    this.#saved.value = schedule;
+    this.showSaved();
+  }
+
+  showSaved() {
+    const schedule = this.#saved.value;
     this.#runner.start(async (ask) => {
       const position = await ask("step", { exercise: this.#attempt.exercise.files, schedule });
       if (!position.history)
         return [notice("bad", "This exercise cannot be played.", findingList(position.errors))];
       // The engine drops saved moves that an edit of the exercise has made impossible.
       this.#schedule = position.history.map((it) => it.id).filter(Boolean);
-      save(`schedule/${this.#attempt.name}`, this.#schedule);
       this.#drawBoard(position);
       this.#drawDetails(position);
       this.#position = position;
@@ -199,6 +208,6 @@ class Scheduler {
 /** @param {Attempt} attempt */
 export function breakExercise(attempt) {
   const scheduler = new Scheduler(attempt);
-  scheduler.play(load(`schedule/${attempt.name}`, []));
+  scheduler.showSaved();
   return scheduler.nodes;
 }

@@ -3,7 +3,7 @@
 /** @import { Page } from "./types" */
 import { chapterOf, chapters, content, exampleAddress, exercisesOf, pages } from "./content.js";
 import { button, element, folded } from "./dom.js";
-import { exerciseLabel, exerciseTiles, hintFolds } from "./exercises.js";
+import { exerciseLabel, exerciseTiles, hintFolds, solvedNote } from "./exercises.js";
 import { labExercises } from "./lab.js";
 import { labLinkForm } from "./lab_page.js";
 import { markdown } from "./markdown.js";
@@ -11,7 +11,7 @@ import { backToLabTile, labTile, pager, tile } from "./navigation.js";
 import { relayExercise } from "./relay.js";
 import { showRun } from "./results.js";
 import { Runner } from "./runner.js";
-import { isSolved } from "./storage.js";
+import { followWork, isSolved } from "./storage.js";
 
 /** @param {string} name @param {string | null} title @param {AbortSignal} signal @param {boolean} isBasic */
 function experiment(name, title, signal, isBasic) {
@@ -45,8 +45,7 @@ function labNeighbours(page, signal) {
     const start = Math.max(lab.map(chapterOf).indexOf(page), 0);
     node.replaceChildren(backToLabTile(), labTile(lab.slice(start).find((it) => !isSolved(it))));
   };
-  addEventListener("worked", draw, { signal });
-  draw();
+  followWork(signal, draw);
   return node;
 }
 
@@ -73,6 +72,7 @@ export function chapterPage(page, signal) {
     if (scenario) parent.replaceWith(experiment(scenario, link.textContent, signal, page.number === 1));
     else if (exercise?.relay)
       parent.replaceWith(
+        solvedNote(name, signal),
         labExercises().length ? element("p", "c-eyebrow", exerciseLabel(name)) : "",
         ...relayExercise({ name, exercise, signal }),
         ...hintFolds(exercise.hints),
@@ -82,7 +82,7 @@ export function chapterPage(page, signal) {
     const questions = element("h3", {}, "Questions to discuss");
     body
       .querySelector("[data-section=exercises]")
-      ?.after(exerciseTiles(exercisesOf(page)), questions);
+      ?.after(exerciseTiles(exercisesOf(page), signal), questions);
   } else if (page.id === "introduction") {
     const tiles = chapters.map((it) =>
       tile(`#/${it.id}`, `Chapter ${it.number}`, it.title, it.summary),

@@ -1,9 +1,9 @@
 // CodeMirror with completion, the engine's errors below their lines, and a saved draft.
 /** @import { Mistake, Schema } from "./types" */
 import { completions } from "./completion.js";
-import { element, fill, globals } from "./dom.js";
+import { button, element, fill, globals } from "./dom.js";
 import { askEngine } from "./engine.js";
-import { load, save } from "./storage.js";
+import { leftBehind, Saved } from "./storage.js";
 import { tuningLines } from "./tuning.js";
 
 const editorKeys =
@@ -11,13 +11,6 @@ const editorKeys =
 const shownMistakesMax = 50;
 /** @type {Schema | undefined} */
 let scenarioSchema;
-/** What Ctrl+Z can undo in each editor that the student has left. @type {Map<string, {text: string, history: object}>} */
-const leftHistories = new Map();
-
-/** For the next student at this computer. */
-export function forgetHistories() {
-  leftHistories.clear();
-}
 
 /**
  * An editor has no height before it is in the document. Call this as soon as it is, or the buttons
@@ -48,12 +41,20 @@ export class Editor {
   #isAdopting = false;
   #view;
   #options;
+  #draft;
+  /** The draft that the last reset has replaced. */
+  #discarded;
+  /** For the page's toolbar. */
+  bringBack = button("Bring back my draft", () => this.reset(this.#discarded.value));
 
   /** @param {{key: string, original: string, exercise?: object, signal: AbortSignal, onRun(): void, onChange?(): void}} options */
   constructor(options) {
     this.#options = options;
+    const { key, original, signal } = options;
+    this.#draft = new Saved(key, original, signal, () => this.#adoptSavedDraft());
+    this.#discarded = new Saved(`discarded/${key}`, "", signal, () => this.#offerDiscarded());
     this.#view = globals.CodeMirror(this.node, {
-      value: load(options.key, options.original),
+      value: this.#draft.value,
       mode: "yaml",
       theme: "course",
       lineNumbers: true,
@@ -72,7 +73,8 @@ export class Editor {
     );
     this.#view.getScrollerElement().tabIndex = 0;
     this.#view.on("changes", () => {
-      if (!this.#isAdopting) save(options.key, this.text);
+      if (!this.#isAdopting) this.#draft.value = this.text;
+      this.#offerDiscarded();
       fill(this.#origin, this.#isAdopting && "Another tab has changed this draft. Ctrl+Z undoes that.");
       options.onChange?.();
       clearTimeout(this.#timer);
@@ -84,14 +86,12 @@ export class Editor {
         if (/^[\w.]$/.test(text.join("\n")) && !this.#view.state.completionActive) this.#complete();
       },
     );
-    // A tab that the browser has frozen gets no event.
-    this.#view.on("focus", () => this.#adoptSavedDraft());
-    addEventListener("storage", () => this.#adoptSavedDraft(), { signal: options.signal });
-    const left = leftHistories.get(options.key);
+    const left = leftBehind.get(`history/${key}`);
     if (left?.text === this.text) this.#view.setHistory(left.history);
-    options.signal.addEventListener("abort", () =>
-      leftHistories.set(options.key, { text: this.text, history: this.#view.getHistory() }),
+    signal.addEventListener("abort", () =>
+      leftBehind.set(`history/${key}`, { text: this.text, history: this.#view.getHistory() }),
     );
+    this.#offerDiscarded();
     this.#view.on("renderLine", indentWrappedPart);
     new ResizeObserver(() => this.#view.refresh()).observe(this.node);
     this.#hideTuning();
@@ -103,19 +103,22 @@ export class Editor {
     return this.#view.getValue();
   }
 
-  /** Ctrl+Z undoes it. */
+  /** Ctrl+Z undoes it, and so does `bringBack` after a reload. */
   reset(text = this.#options.original) {
+    if (![text, this.#options.original].includes(this.text)) this.#discarded.value = this.text;
     this.#view.setValue(text);
     this.#hideTuning();
     this.#view.focus();
   }
 
+  #offerDiscarded() {
+    this.bringBack.hidden = ["", this.text].includes(this.#discarded.value);
+  }
+
   /** Follows the other tabs, so that typing here continues the newest draft. */
   #adoptSavedDraft() {
-    const saved = load(this.#options.key, this.text);
-    if (this.#view.splitLines(saved).join("\n") === this.text) return;
     this.#isAdopting = true;
-    this.#view.setValue(saved);
+    this.#view.setValue(this.#draft.value);
     this.#isAdopting = false;
     this.#hideTuning();
   }

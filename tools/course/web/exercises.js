@@ -8,14 +8,14 @@ import {
   exercisesOf,
   kindNames,
 } from "./content.js";
-import { element, folded } from "./dom.js";
+import { element, fill, folded } from "./dom.js";
 import { isOutsideLab, labExercises } from "./lab.js";
 import { markdown } from "./markdown.js";
 import { backToLabTile, labTile, pager, tile } from "./navigation.js";
 import { predictExercise } from "./predict.js";
 import { relayExercise } from "./relay.js";
 import { repairExercise } from "./repair.js";
-import { isSolved } from "./storage.js";
+import { followWork, isSolved } from "./storage.js";
 import { withoutTuning } from "./tuning.js";
 
 /** @param {string} name */
@@ -50,10 +50,26 @@ function exercisePager(name) {
   );
 }
 
-/** @param {string[]} names */
-export function exerciseTiles(names) {
+/** Empty until the exercise is solved. @param {"p" | "span"} tag @param {string} name @param {string} text @param {AbortSignal} signal */
+function solvedMark(tag, name, text, signal) {
+  const node = element(tag, "c-solved");
+  followWork(signal, () => {
+    node.hidden = !isSolved(name);
+    fill(node, !node.hidden && text);
+  });
+  return node;
+}
+
+/** @param {string} name @param {AbortSignal} signal */
+export function solvedNote(name, signal) {
+  const text = "✓ Solved. Your work keeps the answer that passed, whatever you try now.";
+  return solvedMark("p", name, text, signal);
+}
+
+/** @param {string[]} names @param {AbortSignal} signal */
+export function exerciseTiles(names, signal) {
   const tiles = names.map((name) => {
-    const solved = isSolved(name) && element("span", "c-solved", "✓ Solved");
+    const solved = solvedMark("span", name, "✓ Solved", signal);
     const { title } = content.exercises[name];
     const node = tile(exerciseAddress(name), exerciseLabel(name), title, solved);
     node.dataset.exercise = name;
@@ -67,11 +83,12 @@ export function hintFolds(hints) {
   return hints.map((hint, index) => folded(`Hint ${index + 1}`, markdown(hint)));
 }
 
-export function exerciseListPage() {
+/** @param {AbortSignal} signal */
+export function exerciseListPage(signal) {
   const sections = [undefined, ...chapters].flatMap((chapter) => {
     const names = exercisesOf(chapter);
     const title = chapter ? `${chapter.number}. ${chapter.title}` : "Additional exercises";
-    return names.length ? [element("h2", {}, title), exerciseTiles(names)] : [];
+    return names.length ? [element("h2", {}, title), exerciseTiles(names, signal)] : [];
   });
   return [element("div", "c-prose", element("h1", {}, "All exercises"), sections)];
 }
@@ -94,8 +111,7 @@ export function exercisePage(name, signal) {
   return [
     element("p", "c-eyebrow", exerciseLabel(name)),
     element("h1", {}, title),
-    isSolved(name) &&
-      element("p", "c-solved", "✓ Solved. Your work keeps the answer that passed, whatever you try now."),
+    solvedNote(name, signal),
     kind !== "relay" && markdown(task),
     ...workspace({ name, exercise, signal }),
     ...hintFolds(hints),

@@ -23,7 +23,7 @@ export function labPage(query, signal) {
   const names = labExercises();
   if (!names.length) throw new Error("No lab is chosen. Open the link from your lecturer.");
   // A bookmark or a copy of the address then works on another computer.
-  history.replaceState(null, "", labAddress(load("lab", [])));
+  history.replaceState(history.state, "", labAddress(load("lab", [])));
   const text =
     "Only these exercises are marked. Each links to the chapter that explains it. " +
     "At the end, choose Hand in, and give that file to your lecturer.";

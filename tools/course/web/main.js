@@ -11,7 +11,8 @@ import { labPage } from "./lab_page.js";
 import { updateMarks } from "./marks.js";
 import { drawContents, drawProgress, showContents } from "./navigation.js";
 import { playgroundPage } from "./playground.js";
-import { reportWork } from "./storage.js";
+import { leavePlace, returnToPlace } from "./reading_place.js";
+import { leftBehind, reportWork } from "./storage.js";
 import { workPage } from "./work.js";
 
 const narrowScreen = matchMedia("(max-width: 60rem)");
@@ -29,7 +30,7 @@ async function buildPage(id, query, signal) {
   if (id === "work") return workPage(signal);
   if (id === "lab") return labPage(query, signal);
   const name = exerciseIn(query);
-  if (id === "exercises") return name ? exercisePage(name, signal) : exerciseListPage();
+  if (id === "exercises") return name ? exercisePage(name, signal) : exerciseListPage(signal);
   const page = pages.find((it) => it.id === id);
   if (!page) throw new Error("The course has no page with this address.");
   return chapterPage(page, signal);
@@ -43,6 +44,7 @@ function showProgress() {
 }
 
 async function showPage() {
+  leavePlace();
   visit.abort();
   const { signal } = (visit = new AbortController());
   const { id, query } = currentAddress();
@@ -58,6 +60,7 @@ async function showPage() {
   layOutEditors(main);
   document.title = `${main.querySelector("h1")?.textContent} · Fencepost`;
   main.focus({ preventScroll: true });
+  if (returnToPlace(signal)) return;
   scrollTo(0, 0);
   main
     .querySelector(`[data-section="${CSS.escape(query.get("section") ?? "-")}"]`)
@@ -70,12 +73,13 @@ narrowScreen.addEventListener("change", () => showContents(!narrowScreen.matches
 addEventListener("hashchange", showPage);
 addEventListener("worked", showProgress);
 addEventListener("marked", drawProgress);
-// Work that another tab has cleared or changed must not stay on this page, which would save it
-// again. An editor follows a change by itself.
-addEventListener("storage", ({ key, newValue }) => {
-  const [, kind, name] = (key ?? "").split("/");
-  const isShown = name && name === exerciseIn(currentAddress().query) && !["passed", "solved"].includes(kind);
-  if (newValue === null || (isShown && !document.querySelector(".CodeMirror"))) showPage();
-  else reportWork();
+addEventListener("storage", ({ newValue }) => {
+  if (newValue !== null) return reportWork();
+  // Another tab has cleared the work for the next student, who must not find it by undo either.
+  visit.abort();
+  leftBehind.clear();
+  showPage();
 });
+// A tab that the browser has frozen gets no event.
+document.addEventListener("visibilitychange", reportWork);
 showPage().then(warmUpEngine);

@@ -2,6 +2,7 @@
 import { content, exerciseAddress } from "./content.js";
 import { element, fill } from "./dom.js";
 import { markOf, pointsMax, pointsText, updateMarks } from "./marks.js";
+import { followWork } from "./storage.js";
 
 /** @param {() => string[]} listed @param {AbortSignal} signal */
 export function markTable(listed, signal) {
@@ -38,8 +39,7 @@ export function markTable(listed, signal) {
     updateMarks(names);
   }
 
-  addEventListener("worked", drawRows, { signal });
   addEventListener("marked", drawMarks, { signal });
-  drawRows();
+  followWork(signal, drawRows);
   return [total, table];
 }

@@ -1,6 +1,6 @@
 // The playground. Each example and each shared link has its own draft, so opening one loses nothing.
 import { content, exampleAddress } from "./content.js";
-import { button, download, element, notice } from "./dom.js";
+import { button, download, element, fill, notice } from "./dom.js";
 import { Editor } from "./editor.js";
 import { showRun, showSearch } from "./results.js";
 import { Runner } from "./runner.js";
@@ -72,8 +72,26 @@ export async function playgroundPage(query, signal) {
   /** @returns {Promise<void>} */
   const run = () => runner.start((ask) => showRun(ask, editor.text));
   const key = `playground/${shared ?? example}`;
-  const editor = new Editor({ key, original, signal, onRun: run });
-  runner.keepResult(key, () => editor.text);
+  const link = element("div", { role: "status" });
+  const edited = notice(
+    "neutral",
+    "This is your edit of the shared scenario. ",
+    button("Show the sender's", () => editor.reset()),
+  );
+  const onChange = () => {
+    runner.followSubject();
+    fill(link);
+    edited.hidden = !shared || editor.text === original.replace(/\r\n?/g, "\n");
+  };
+  /** @type {Editor} */
+  const editor = new Editor({ key, original, signal, onRun: run, onChange });
+  runner.judges(key, () => editor.text);
+  onChange();
+  const share = async () => {
+    link.ariaBusy = "true";
+    fill(link, await showLink(editor.text));
+    link.ariaBusy = "false";
+  };
   const reference = element("a", { href: "#/reference" }, "reference");
   return [
     element(
@@ -89,17 +107,20 @@ export async function playgroundPage(query, signal) {
       reference,
       " lists all steps.",
     ),
+    edited,
     editor.node,
     element("div", "c-toolbar", [
       button("Run", run, "c-primary"),
       button("Explore", () => runner.start((ask) => showSearch(ask, editor.text))),
       runner.controls,
-      button("Share", () => runner.start(() => showLink(editor.text))),
+      button("Share", share),
       button("Download", () =>
         download(`${example.split("/").pop() || "scenario"}.yaml`, editor.text),
       ),
       button("Reset", () => editor.reset()),
+      editor.bringBack,
     ]),
+    link,
     runner.output,
   ];
 }

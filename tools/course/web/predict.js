@@ -6,7 +6,7 @@ import { markdown } from "./markdown.js";
 import { gradeSubmission } from "./marks.js";
 import { findingList, showRun } from "./results.js";
 import { Runner } from "./runner.js";
-import { load, markSolved, reportWork, save } from "./storage.js";
+import { markSolved, reportWork, Saved } from "./storage.js";
 import { tuningLines } from "./tuning.js";
 
 /** @type {Record<string, string>} */
@@ -16,31 +16,29 @@ const answerFormats = {
   map: "Pairs such as k: v, or {} for nothing",
 };
 
-/** @param {Question} question @param {number} index @param {string} saved */
-function questionField(question, index, saved) {
+/** @param {Question} question @param {number} index */
+function questionField(question, index) {
   const name = `answer-${index}`;
   const choices =
     question.shape === "boolean" && !question.choices.length ? ["true", "false"] : question.choices;
-  const inputs = choices.map((value) => {
-    const radio = element("input", { type: "radio", name, value });
-    radio.checked = value === saved;
-    return element("label", "c-choice", radio, value);
-  });
+  const inputs = choices.map((value) =>
+    element("label", "c-choice", element("input", { type: "radio", name, value }), value),
+  );
   if (!inputs.length) {
-    const input = element("input", {
-      name,
-      value: saved,
-      autocomplete: "off",
-      spellcheck: "false",
-    });
+    const input = element("input", { name, autocomplete: "off", spellcheck: "false" });
     inputs.push(element("label", "c-quiet", answerFormats[question.shape] ?? "Your answer", input));
   }
   const place = `Question ${index + 1} · step ${question.step}${question.variant && ` · ${question.variant}`}`;
   const legend = element("legend", {}, element("span", "c-eyebrow", place), markdown(question.ask));
   const feedback = element("div");
   const node = element("fieldset", "c-card", legend, inputs, feedback);
-  node.addEventListener("input", () => fill(feedback));
-  return { id: question.id, name, node, feedback };
+  /** @param {string} answer */
+  const show = (answer) => {
+    for (const it of node.querySelectorAll("input"))
+      if (it.type === "radio") it.checked = it.value === answer;
+      else if (it.value !== answer) it.value = answer;
+  };
+  return { id: question.id, name, node, feedback, show };
 }
 
 /** The number of the step that starts in each line. @param {string[]} lines @param {Question[]} questions */
@@ -76,17 +74,32 @@ function scenarioListing(text, questions) {
 /** @param {Attempt} attempt */
 export function predictExercise({ name, exercise, signal }) {
   const runner = new Runner(signal);
-  const saved = new Map(Object.entries(load(`answers/${name}`, {})));
-  const fields = exercise.questions.map((it, index) =>
-    questionField(it, index, saved.get(it.id) ?? ""),
-  );
+  const saved = new Saved(`answers/${name}`, {}, signal, drawAnswers);
+  const fields = exercise.questions.map(questionField);
   const form = element("form");
-  const answers = () =>
-    Object.fromEntries(fields.map((it) => [it.id, new FormData(form).get(it.name) ?? ""]));
+  /** @returns {Record<string, string>} */
+  const answers = () => {
+    const known = new Map(Object.entries(saved.value));
+    return Object.fromEntries(fields.map((it) => [it.id, known.get(it.id) ?? ""]));
+  };
+  /** The answers that the feedback is about. @type {Record<string, string>} */
+  let checked = {};
+
+  function drawAnswers() {
+    const all = answers();
+    for (const { id, feedback, show } of fields) {
+      show(all[id]);
+      feedback.hidden = checked[id] !== all[id];
+    }
+    runner.followSubject();
+  }
 
   /** @param {Ask} ask */
   async function check(ask, isDownload = false) {
-    const verdict = await gradeSubmission(ask, name, { answers: answers() });
+    const given = answers();
+    const verdict = await gradeSubmission(ask, name, { answers: given });
+    checked = given;
+    drawAnswers();
     reportWork();
     if (isDownload) download(`${name}.yaml`, verdict.submission);
     const general = verdict.findings.filter((it) => !fields.some(({ id }) => id === it.check));
@@ -109,12 +122,18 @@ export function predictExercise({ name, exercise, signal }) {
       mayReveal &&
         folded(
           "Show what happens",
-          await showRun(ask, exercise.scenario, { header: false, keepsNumbers: true }),
+          await showRun(ask, exercise.scenario, { header: false }),
         ),
     ];
   }
 
-  form.addEventListener("input", () => save(`answers/${name}`, answers()));
+  for (const it of fields)
+    it.node.addEventListener("input", () => {
+      saved.value = { ...answers(), [it.id]: new FormData(form).get(it.name) ?? "" };
+      drawAnswers();
+    });
+  runner.judges(`answers/${name}`, () => JSON.stringify(answers()));
+  drawAnswers();
   form.addEventListener("submit", (event) => {
     event.preventDefault();
     runner.start(check);

@@ -12,15 +12,15 @@ import { runnableRelay } from "./relay_program.js";
 import { relayNodes } from "./relay_scene.js";
 import { relayHarm, relayMoveWords, relaySituation } from "./relay_words.js";
 import { Runner } from "./runner.js";
-import { load, markSolved, reportWork, save } from "./storage.js";
+import { followWork, markSolved, passedAnswer, reportWork, Saved } from "./storage.js";
 
 const replayPauseMs = 700;
 
-/** The saved submission, or the starter. @param {string} name @param {RelayStage} stage @returns {RelayDraft} */
-function savedRelay(name, { stage, starter }) {
+/** That submission, or the starter. @param {string} text @param {RelayStage} stage @returns {RelayDraft} */
+function relayDraft(text, { stage, starter }) {
   try {
     /** @type {RelayDraft} */
-    const { schedule, settings, lines } = JSON.parse(load(`repair/${name}`, ""));
+    const { schedule, settings, lines } = JSON.parse(text);
     if (lines.includes("poll") && lines.every((it) => Object.hasOwn(relayLines, it)))
       return { stage, schedule: [...schedule], settings: { ...settings }, lines };
   } catch {
@@ -49,16 +49,24 @@ class RelayBoard {
   #position;
   #attempt;
   #stage;
-  #draft;
-  #isRepairing;
+  #saved;
+  #isRepairing = false;
+  #restore = button("Restore the answer that passed", () => {
+    this.#keep(this.#passed);
+    this.#enter(true);
+  });
   #runner;
 
   /** @param {Attempt} attempt @param {RelayStage} stage */
   constructor(attempt, stage) {
     this.#attempt = attempt;
     this.#stage = stage;
-    this.#draft = savedRelay(attempt.name, stage);
-    this.#isRepairing = this.#draft.schedule.length > 0;
+    const { name, signal } = attempt;
+    this.#saved = {
+      draft: new Saved(`repair/${name}`, "", signal, () => this.#showSaved()),
+      moves: new Saved(`moves/${name}`, /** @type {string[]} */ ([]), signal, () => this.#showSaved()),
+      language: new Saved("language", "", signal, () => this.#draw()),
+    };
     this.#runner = new Runner(attempt.signal);
     this.node = element("div", { class: "c-relay", "data-stage": attempt.name }, [
       this.#head,
@@ -66,11 +74,31 @@ class RelayBoard {
         this.#code,
         element("div", {}, this.#scene, this.#runner.output),
       ]),
-      element("div", "c-toolbar", this.#actions, this.#runner.controls),
+      element("div", "c-toolbar", this.#actions, this.#restore, this.#runner.controls),
       folded("The moves so far", this.#history),
     ]);
+    followWork(signal, () => this.#offerRestore());
+    this.#showSaved();
+  }
+
+  #showSaved() {
+    this.#isRepairing = this.#draft.schedule.length > 0;
     this.#draw();
-    this.#play(this.#isRepairing ? [] : load(`moves/${attempt.name}`, []));
+    this.#replay(this.#isRepairing ? [] : this.#saved.moves.value, false);
+  }
+
+  get #draft() {
+    return relayDraft(this.#saved.draft.value, this.#stage);
+  }
+
+  get #passed() {
+    return relayDraft(passedAnswer(this.#attempt.name), this.#stage);
+  }
+
+  #offerRestore() {
+    const passed = this.#passed;
+    this.#restore.hidden =
+      !passed.schedule.length || JSON.stringify(passed) === JSON.stringify(this.#draft);
   }
 
   /** @returns {RelayProgram} */
@@ -80,13 +108,12 @@ class RelayBoard {
 
   /** @returns {Language} */
   get #language() {
-    return String(load("language", "")) === "Python" ? "Python" : "Java";
+    return String(this.#saved.language.value) === "Python" ? "Python" : "Java";
   }
 
   /** @param {Partial<RelayDraft>} change */
   #keep(change) {
-    this.#draft = { ...this.#draft, ...change };
-    save(`repair/${this.#attempt.name}`, JSON.stringify(this.#draft));
+    this.#saved.draft.value = JSON.stringify({ ...this.#draft, ...change });
   }
 
   /** @param {Ask} ask @param {string[]} schedule */
@@ -99,7 +126,6 @@ class RelayBoard {
       /** @type {unknown} */ (response.ok ? response : { ...response, history: [], choices: [] })
     );
     this.#schedule = position.history.map((it) => it.id);
-    if (!this.#isRepairing) save(`moves/${this.#attempt.name}`, this.#schedule);
     this.#position = position;
     this.#draw();
     return position;
@@ -107,11 +133,16 @@ class RelayBoard {
 
   /** @param {string[]} schedule */
   #play(schedule) {
-    const isFirstView = !this.#position;
+    if (!this.#isRepairing) this.#saved.moves.value = schedule;
+    this.#replay(schedule, true);
+  }
+
+  /** @param {string[]} schedule @param {boolean} isMove Whether the student has just acted here. */
+  #replay(schedule, isMove) {
     this.#runner.start(async (ask) => this.#outcome(await this.#show(ask, schedule)), {
-      scrolls: schedule.length > 0 && !isFirstView, // an edit must not move the code away
+      scrolls: schedule.length > 0 && isMove, // an edit must not move the code away
       describe: () =>
-        this.#position && !isFirstView ? relaySituation(this.#position, this.#language) : "",
+        this.#position && isMove ? relaySituation(this.#position, this.#language) : "",
     });
   }
 
@@ -168,7 +199,7 @@ class RelayBoard {
     repair.setAttribute("aria-disabled", String(!this.#draft.schedule.length));
     const languages = ["Java", "Python"].map((it) =>
       toggle(it, it === this.#language, () => {
-        save("language", it);
+        this.#saved.language.value = it;
         this.#draw();
       }),
     );
@@ -229,6 +260,7 @@ class RelayBoard {
     this.#drawHead();
     this.#drawCode();
     this.#drawActions();
+    this.#offerRestore();
     const position = this.#position;
     if (position) {
       const play = (/** @type {string} */ id) => {

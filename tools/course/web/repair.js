@@ -6,7 +6,7 @@ import { Editor } from "./editor.js";
 import { gradeSubmission } from "./marks.js";
 import { findingList, showCounterexample, showRun } from "./results.js";
 import { Runner } from "./runner.js";
-import { markSolved, passedAnswer, reportWork } from "./storage.js";
+import { followWork, markSolved, passedAnswer, reportWork } from "./storage.js";
 
 /** @param {Attempt} attempt */
 export function repairExercise({ name, exercise, signal }) {
@@ -17,6 +17,7 @@ export function repairExercise({ name, exercise, signal }) {
     "You have changed the design since it passed. ",
     "The answer that passed is kept, and earns your point. Check this one to replace it.",
   );
+  changed.dataset.changed = "";
   const onRun = () => runner.start(check);
   const editor = new Editor({
     key: `repair/${name}`,
@@ -27,9 +28,9 @@ export function repairExercise({ name, exercise, signal }) {
     onChange,
   });
   const restore = button("Restore the answer that passed", () => editor.reset(passedAnswer(name)));
-  runner.keepResult(`repair/${name}`, () => `${editor.text}\0${passedAnswer(name)}`);
-  addEventListener("worked", offerRestore, { signal });
-  offerRestore();
+  runner.judges(`repair/${name}`, () => editor.text);
+  followWork(signal, offerRestore);
+  onChange();
 
   function offerRestore() {
     restore.hidden = ["", editor.text].includes(passedAnswer(name));
@@ -37,8 +38,10 @@ export function repairExercise({ name, exercise, signal }) {
 
   function onChange() {
     offerRestore();
-    if (editor.text === passedAnswer(name) && runner.output.contains(changed)) runner.show([], false);
-    if (!runner.output.querySelector(".c-good")) return;
+    runner.followSubject();
+    if (editor.text === passedAnswer(name) && runner.output.querySelector("[data-changed]"))
+      runner.show([], false);
+    if (!runner.output.querySelector(".c-outdated ~ .c-good")) return;
     explainer.stop();
     runner.show([changed], false);
   }
@@ -59,7 +62,6 @@ export function repairExercise({ name, exercise, signal }) {
         ...(await showCounterexample(ask, counterexample)),
       ];
     markSolved(name, text);
-    if (text !== editor.text) return [changed];
     const solved = notice("good", "Solved: no schedule within the fault budget breaks your design.");
     if (!exercise.has_workers) return [solved];
     explainer.show([], false);
@@ -102,6 +104,7 @@ export function repairExercise({ name, exercise, signal }) {
       answerFileButton(() => download(`${name}.yaml`, editor.text)),
       button("Reset", () => editor.reset()),
       restore,
+      editor.bringBack,
     ]),
     runner.output,
   ];

@@ -1,10 +1,9 @@
 // Runs one engine job at a time, with its progress, a Stop button and a place for the result.
+// A result is kept with the text that it judged, and is marked while the page shows another.
 /** @import { Ask, Child, Progress } from "./types" */
 import { button, element, fill, notice } from "./dom.js";
 import { askEngine } from "./engine.js";
-
-/** The last result of each editor that the student has left. @type {Map<string, {text: string, nodes: Element[]}>} */
-const leftResults = new Map();
+import { leftBehind } from "./storage.js";
 
 export class Runner {
   #pageSignal;
@@ -12,6 +11,10 @@ export class Runner {
   #stop = button("Stop", () => this.stop());
   #progress = element("span", "c-quiet");
   #announcement = element("span", { role: "status", class: "c-unseen" });
+  #outdated = element("p", "c-outdated", "Outdated: this result is for an earlier version. Try it again.");
+  #subject = () => "";
+  /** What the output is about. @type {string | undefined} */
+  #judged;
   controls = element("span", "c-running", this.#stop, this.#progress, this.#announcement);
   output = element("div", "c-output");
 
@@ -23,17 +26,26 @@ export class Runner {
   }
 
   /**
-   * Keeps the result while the student follows a link, and shows it again if the text is the same.
-   * @param {string} key @param {() => string} currentText
+   * Names the text that the jobs judge. Their result stays while the student follows a link.
+   * Call `followSubject` after each change of that text.
+   * @param {string} key @param {() => string} subject
    */
-  keepResult(key, currentText) {
-    const left = leftResults.get(key);
-    if (left?.text === currentText()) fill(this.output, left.nodes);
+  judges(key, subject) {
+    this.#subject = subject;
+    const left = leftBehind.get(`result/${key}`);
+    this.#judged = left?.judged;
+    fill(this.output, left?.nodes ?? []);
+    this.followSubject();
     this.#pageSignal.addEventListener("abort", () => {
-      // During a job, the output still belongs to an earlier text.
-      const nodes = this.isBusy ? [] : [...this.output.children];
-      leftResults.set(key, { text: currentText(), nodes });
+      this.#outdated.remove();
+      leftBehind.set(`result/${key}`, { judged: this.#judged, nodes: [...this.output.children] });
     });
+  }
+
+  followSubject() {
+    this.#outdated.remove();
+    const isOutdated = this.#judged !== undefined && this.#judged !== this.#subject();
+    if (isOutdated && this.output.hasChildNodes()) this.output.prepend(this.#outdated);
   }
 
   /**
@@ -45,6 +57,7 @@ export class Runner {
   async start(work, { scrolls = true, describe } = {}) {
     this.#job.abort();
     const job = (this.#job = new AbortController());
+    const judged = this.#subject();
     const trigger = document.activeElement;
     /** @param {Progress} progress */
     const onProgress = ({ states }) =>
@@ -60,11 +73,15 @@ export class Runner {
     if (job !== this.#job) return;
     if (document.activeElement === this.#stop && trigger instanceof HTMLElement) trigger.focus();
     this.#setBusy(false);
+    if (this.#pageSignal.aborted) return;
     this.show(result, scrolls, describe?.());
+    this.#judged = judged;
+    this.followSubject();
   }
 
   /** @param {Child[]} result @param {boolean} scrolls @param {string} [description] */
   show(result, scrolls, description) {
+    this.#judged = undefined;
     fill(this.output, result);
     const verdict = /** @type {HTMLElement | null} */ (this.output.querySelector(".c-notice"));
     const words = [description, verdict?.innerText].filter((it) => it !== undefined);

@@ -2,8 +2,7 @@
 // reads it (grade/batch/work_file.h), so the format must not change.
 /** @import { WorkFile } from "./types" */
 import { content } from "./content.js";
-import { forgetHistories } from "./editor.js";
-import { forget, load, savedKeys } from "./storage.js";
+import { forget, leftBehind, load, savedKeys } from "./storage.js";
 
 const workBytesMax = 4 << 20;
 /** An empty value for each kind of key. @type {Record<string, {}>} */
@@ -69,7 +68,7 @@ export async function readWorkFile(file) {
 /** Removes the work and the student's name. The lab stays for the next student. */
 export function clearWork() {
   for (const key of savedKeys()) if (key !== "lab") forget(key);
-  forgetHistories();
+  leftBehind.clear();
 }
 
 /** What `fencepost grade` would take from the file for this exercise. @param {string} name */

@@ -1,8 +1,13 @@
-// The student's work. It stays in memory if the browser refuses to store it.
+// The one store of the student's work, which all tabs share. Nothing keeps a copy of it: a page
+// reads through `Saved`, and redraws when that calls back. It stays in memory if the browser
+// refuses to store it.
 import { byId } from "./dom.js";
 
 /** @type {Map<string, string>} */
 const unsaved = new Map();
+
+/** What the student has left on other pages of this tab: undo histories and results. @type {Map<string, any>} */
+export const leftBehind = new Map();
 
 /** @template T @param {string} key @param {T} fallback @returns {T} */
 export function load(key, fallback) {
@@ -37,7 +42,49 @@ export function forget(key) {
   }
 }
 
-/** Tells whatever shows ticks or points that they may have changed. */
+/** One value of the store, for as long as a page is shown. @template T */
+export class Saved {
+  #key;
+  #fallback;
+  #shown;
+
+  /**
+   * @param {string} key @param {T} fallback @param {AbortSignal} signal
+   * @param {() => void} onChange Called when somebody else has changed the value.
+   */
+  constructor(key, fallback, signal, onChange) {
+    this.#key = key;
+    this.#fallback = fallback;
+    this.#shown = JSON.stringify(this.value);
+    addEventListener(
+      "worked",
+      () => {
+        const before = this.#shown;
+        this.#shown = JSON.stringify(this.value);
+        if (this.#shown !== before) onChange();
+      },
+      { signal },
+    );
+  }
+
+  /** @returns {T} */
+  get value() {
+    return load(this.#key, this.#fallback);
+  }
+
+  set value(value) {
+    save(this.#key, value);
+    this.#shown = JSON.stringify(value);
+  }
+}
+
+/** Calls `draw` now, and whenever the work may have changed. @param {AbortSignal} signal @param {() => void} draw */
+export function followWork(signal, draw) {
+  addEventListener("worked", draw, { signal });
+  draw();
+}
+
+/** Tells whatever shows the work, its ticks or its points that they may have changed. */
 export function reportWork() {
   dispatchEvent(new Event("worked"));
 }

@@ -5,7 +5,7 @@ import { button, download, element, fill, list, notice } from "./dom.js";
 import { labExercises } from "./lab.js";
 import { markTable } from "./mark_table.js";
 import { clearWork, readWorkFile, savedWork, submissionOf, workTitle } from "./saved_work.js";
-import { isSolved, load, reportWork, save } from "./storage.js";
+import { isSolved, load, reportWork, save, Saved } from "./storage.js";
 
 function markedExercises() {
   const lab = labExercises();
@@ -45,9 +45,11 @@ class WorkPage {
 
   /** @param {AbortSignal} signal */
   constructor(signal) {
-    this.#name.value = load("student", "");
+    /** @type {Saved<string>} */
+    const student = new Saved("student", "", signal, () => (this.#name.value = student.value));
+    this.#name.value = student.value;
     this.#name.maxLength = 100;
-    this.#name.addEventListener("input", () => save("student", this.#name.value));
+    this.#name.addEventListener("input", () => (student.value = this.#name.value));
     const form = element(
       "form",
       "c-work",
@@ -103,7 +105,7 @@ class WorkPage {
       (key) => JSON.stringify(mine[key]) !== JSON.stringify(file.work[key]),
     );
     if (!others.length) return this.#load(file, []);
-    const clashes = others.filter((key) => key in file.work && !key.startsWith("passed/"));
+    const clashes = others.filter((key) => key in file.work);
     const owner = load("student", "").trim();
     const title = `This browser holds other work${owner && `, under the name ${owner}`}:`;
     const advice = `The file is the work of ${file.name}. Replace deletes the work above. Merge only if both are yours.`;
@@ -144,7 +146,6 @@ class WorkPage {
 
   /** @param {HTMLElement} place @param {string} message */
   #showChange(place, message) {
-    this.#name.value = load("student", "");
     for (const it of [this.#downloaded, this.#loaded, this.#cleared]) fill(it);
     reportWork();
     tell(place, notice("good", message));

@@ -94,6 +94,9 @@ Fencepost.cluster = (() => {
     const old = scene.before.log.get(`${name}:${id}`) ?? empty;
     const oldBatches = tail(old, batchesShown),
       batches = tail(log, batchesShown);
+    // The open batch that holds the last stable offset back is drawn however old it is.
+    let holder = log.stable < Math.min(log.high, batches[0]?.offset) ? batches[0].previous : undefined;
+    while (holder && holder.offset > log.stable) holder = holder.previous;
     const lines = isServing
       ? [
           {text: 'LSO', at: log.stable, was: old.stable},
@@ -117,6 +120,7 @@ Fencepost.cluster = (() => {
       'ol.batches',
       {},
       batches.length === 0 && element('li.more', {}, 'empty'),
+      holder && [linesUpTo(holder.offset), drawBatch(scene, name, holder, log, false)],
       batches[0]?.offset > 0 && [linesUpTo(batches[0].offset - 1), element('li.more', {}, '…')],
       batches.map(it => [
         linesUpTo(it.offset),
@@ -332,12 +336,11 @@ Fencepost.cluster = (() => {
     const own = partitions.filter(
       ([name]) => !/^__(transaction_state|consumer_offsets|share_group_state)-\d+$/.test(name),
     );
-    const written = own.filter(([name, it]) =>
-      it.replicas.some(id => history.isEverWritten(`${name}:${id}`)),
+    const {written = [], unwritten = []} = Object.groupBy(own, ([name, it]) =>
+      it.replicas.some(id => history.isEverWritten(`${name}:${id}`)) ? 'written' : 'unwritten',
     );
-    const logs = (written.length > 0 ? written : own).map(([name, it]) =>
-      drawPartition(scene, name, it),
-    );
+    const [drawn, empty] = written.length > 0 ? [written, unwritten] : [own, []];
+    const logs = drawn.map(([name, it]) => drawPartition(scene, name, it));
     const rows = partitions
       .filter(([name]) => /^__transaction_state-\d+$/.test(name))
       .flatMap(([name, it]) => drawCoordinatorRows(scene, name, it));
@@ -361,6 +364,14 @@ Fencepost.cluster = (() => {
           ),
         ),
       limited(logs),
+      empty.length > 0 &&
+        element(
+          'p.hint.unwritten',
+          {},
+          'Partitions without records are not drawn: ',
+          empty.slice(0, entriesShown).map(([name]) => name).join(', '),
+          empty.length > entriesShown && ` and ${empty.length - entriesShown} more`,
+        ),
       limited([...state.group].map(([name, it]) => drawGroup(scene, name, it))),
       rows.length > 0 &&
         element(

@@ -20,17 +20,6 @@ Fencepost.heading = (() => {
       ? `Variant ${view.scenario.variants.indexOf(variant) + 1}`
       : variant.name;
 
-  /**
-   * A file's texts use its own step numbers.
-   * @param {FpView} view
-   * @param {string} text
-   */
-  const renumbered = (view, text) =>
-    text.replace(/(?<=\b[Ss]tep )\d+/g, number => {
-      const step = [...view.positions.keys()].find(it => it.step === Number(number));
-      return step ? String(view.positions.get(step)) : `${number} of the file`;
-    });
-
   /** @param {FpVariant} variant */
   const settingsOf = variant =>
     [variant.where.replace(/^(?=\d\.\d)/, 'Kafka '), ...(variant.settings ?? [])].filter(
@@ -162,9 +151,7 @@ Fencepost.heading = (() => {
               element(
                 'ul',
                 {},
-                scenario.look.map(text =>
-                  element('li', {}, view.keepsNumbers ? text : renumbered(view, text)),
-                ),
+                scenario.look.map(text => element('li', {}, text)),
               ),
             ),
         ),

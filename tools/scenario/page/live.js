@@ -35,15 +35,42 @@ const resultOf = ({label, text = ''}) =>
     .replace(/^NONE$/, 'no error')
     .replace(/^NONE /, label === 'Fetch' ? 'raw response, before the client filters it: ' : '');
 
+// A redraw between the press and the release of a button would lose the click.
+let released = Promise.resolve();
+addEventListener('pointerdown', () => {
+  released = new Promise(done => {
+    for (const name of ['pointerup', 'pointercancel', 'contextmenu', 'blur'])
+      addEventListener(name, () => setTimeout(done), {once: true});
+  });
+});
+
+let clusterStart; // of the cluster whose steps are shown
+let restartNote = '';
+
+async function ask(path) {
+  const response = await fetch(`${location.origin}/v1/${path}`);
+  if (response.status === 408) return {};
+  if (!response.ok) throw new Error(`status ${response.status}`);
+  return response.json();
+}
+
 // Returns the number of the newest step that the page has now.
 async function showStepsAfter(number) {
-  const response = await fetch(`${location.origin}/v1/timeline?after=${number}&timeout_ms=5000`);
-  if (response.status === 408) return number;
-  if (!response.ok) throw new Error(`status ${response.status}`);
-  const {base, steps} = await response.json();
+  const {base, steps, cluster_started_ms} = await ask(`timeline?after=${number}&timeout_ms=5000`);
+  // A restarted cluster can have just as many steps, and so nothing newer.
+  if (!steps)
+    return (await ask(`timeline?after=${number - 1}`)).cluster_started_ms === clusterStart ? number : 0;
+  if (cluster_started_ms !== (clusterStart ?? cluster_started_ms)) {
+    if (!base) return 0;
+    restartNote = `The cluster restarted at ${new Date().toLocaleTimeString()}, and its earlier steps are gone. `;
+    history.replaceState(null, '', '#');
+  }
+  clusterStart = cluster_started_ms;
+  await released;
   if (base) {
     const question =
-      'Each request is a step. ' +
+      restartNote +
+      `Connect clients to ${(await ask('addresses')).bootstrap_servers}. Each request is a step. ` +
       (steps[0].step > 1
         ? `Steps before ${steps[0].step} are no longer kept.`
         : 'Go back to any of them.');

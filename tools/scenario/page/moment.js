@@ -5,7 +5,7 @@
 Fencepost.moment = (() => {
   const {element, heading, folded} = Fencepost.dom;
   const {indexAt, phasesOf, drawTitle, errorOf} = Fencepost.run;
-  const {stepsIn, numberOf} = Fencepost.rows;
+  const {stepsIn} = Fencepost.rows;
   const phasesShown = 24,
     earlierStepsShown = 40,
     wireRowsShown = 200;
@@ -146,7 +146,7 @@ Fencepost.moment = (() => {
         : variant.steps
             .slice(Math.max(0, end - (view.showsEarlier ? earlierStepsShown : 2)), end)
             .flatMap(it => [
-              {kind: 'step', label: `Step ${numberOf(view, it)}: ${it.actor} ${it.verb}`},
+              {kind: 'step', label: `Step ${it.step}: ${it.actor} ${it.verb}`},
               ...it.timeline,
             ]);
     return element(
@@ -245,7 +245,7 @@ Fencepost.moment = (() => {
     return [
       element(
         title,
-        {'data-step': numberOf(view, step)},
+        {'data-step': step.step},
         drawTitle(step),
         element('small', {}, ` at ${seconds(step.started_ms)}`),
       ),

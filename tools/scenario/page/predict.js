@@ -103,7 +103,7 @@ Fencepost.predict = (() => {
               element(
                 'li',
                 {},
-                element('small', {}, `Step ${Fencepost.rows.numberOf(view, it)} `),
+                element('small', {}, `Step ${it.step} `),
                 it.premise ?? [drawTitle(it), ' ', it.note],
               ),
             ),
@@ -124,12 +124,13 @@ Fencepost.predict = (() => {
       event.preventDefault();
       view.answer(variant, step, String(new FormData(event.target).get('answer')));
     }
+    const draft = view.drafts.get(step);
     const inputs =
       question.choices?.map(value =>
         element(
           'label.choice',
           {},
-          element('input', {type: 'radio', name: 'answer', value, required: true}),
+          element('input', {type: 'radio', name: 'answer', value, required: true, checked: value === draft}),
           value,
         ),
       ) ??
@@ -137,11 +138,11 @@ Fencepost.predict = (() => {
         'label',
         {},
         'Your answer ',
-        element('input', {name: 'answer', required: true, autocomplete: 'off'}),
+        element('input', {name: 'answer', required: true, autocomplete: 'off', value: draft}),
       );
     return element(
       'form.ask',
-      {submit},
+      {submit, input: event => view.drafts.set(step, event.target.value)},
       drawPremises(view, variant, step),
       element(
         'fieldset',

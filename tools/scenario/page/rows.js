@@ -70,7 +70,7 @@ Fencepost.rows = (() => {
   }
 
   /**
-   * Finds the rows of the variants that are shown, and numbers them. If the current row is not among
+   * Finds the rows of the variants that are shown. If the current row is not among
    * them, the one before it takes its place.
    * @param {FpView} view
    */
@@ -84,15 +84,7 @@ Fencepost.rows = (() => {
         .slice(0, view.row ? all.indexOf(view.row) + 1 : 0)
         .filter(isShown)
         .at(-1) ?? view.rows[0];
-    view.positions = new Map(
-      view.keepsNumbers
-        ? []
-        : view.rows.flatMap((row, i) => stepsIn(view, row).map(step => [step, i + 1])),
-    );
   }
 
-  /** The number that a reader sees. @param {FpView} view @param {FpStep | undefined} step */
-  const numberOf = (view, step) => (step ? (view.positions.get(step) ?? step.step) : 0);
-
-  return {align, stepsIn, rowAt, update, numberOf};
+  return {align, stepsIn, rowAt, update};
 })();

@@ -41,7 +41,7 @@ Fencepost.run = (() => {
       variant.showsFlush ||= object.verb === 'sync' || object.arguments?.unsynced === 'lost';
     if (object.ok === false)
       variant.failures.push(
-        `step ${variant.steps.length} expected ${object.expected}, and got ${object.actual}`,
+        `step ${object.step} expected ${object.expected}, and got ${object.actual}`,
       );
   }
 

@@ -5,7 +5,7 @@
 Fencepost.story = (() => {
   const {element, breakable} = Fencepost.dom;
   const {drawTitle, errorOf} = Fencepost.run;
-  const {stepsIn, numberOf} = Fencepost.rows;
+  const {stepsIn} = Fencepost.rows;
   const pageSize = 50;
 
   /** @param {FpStep[]} steps one step in each variant */
@@ -25,10 +25,10 @@ Fencepost.story = (() => {
     ];
   }
 
-  /** @param {FpView} view */
-  function draw(view) {
+  /** @param {FpView} view @param {FpRow | undefined} anchor the row around which steps are drawn */
+  function draw(view, anchor) {
     const here = view.row ? view.rows.indexOf(view.row) : 0;
-    const page = Math.floor(here / pageSize);
+    const page = Math.floor((anchor ? view.rows.indexOf(anchor) : 0) / pageSize);
     const first = Math.max(0, (page - 1) * pageSize),
       end = (page + 2) * pageSize;
     // What the actors do after a question can give its answer away.
@@ -56,7 +56,7 @@ Fencepost.story = (() => {
             'aria-current': isHere && 'step',
             click: () => view.go({row, phase: 0}),
           },
-          element('span.number', {}, numberOf(view, steps[0])),
+          element('span.number', {}, steps[0].step),
           element('span', {}, content),
         ),
       );

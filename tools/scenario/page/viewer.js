@@ -8,9 +8,7 @@
  * @property {FpVariant[]} variants several are shown side by side
  * @property {FpRow[]} rows of these variants
  * @property {FpRow} [row] the one that is shown
- * @property {number} number its step's number in the file, which links use
- * @property {Map<FpStep, number>} positions the steps' numbers on the screen
- * @property {boolean} keepsNumbers whether the screen shows the file's numbers instead
+ * @property {number} number its step's number, which is the same in links and in the terminal
  * @property {number} phase from 1; 0 is the end of the step
  * @property {boolean} predicts
  * @property {boolean} showsEarlier whether the sequence diagram includes earlier steps
@@ -18,6 +16,7 @@
  * @property {number} level of the top heading
  * @property {Set<string>} opened
  * @property {Map<FpStep, string>} answers empty for a question that was only revealed
+ * @property {Map<FpStep, string>} drafts answers that are not checked yet
  * @property {(change: Partial<FpView>) => void} go
  * @property {(variant: FpVariant, step: FpStep, answer: string) => void} answer
  */
@@ -25,14 +24,14 @@
  * @typedef {{file?: string | number, variant?: string | (string | number)[], step?: number,
  *     phase?: number, predict?: boolean}} FpPlace a file or variant is a name, or a position from 1
  * @typedef {FpPlace & {header?: boolean, headingLevel?: number, isLive?: boolean, ownsPage?: boolean,
- *     keepsNumbers?: boolean, isBasic?: boolean, onShow?: (view: FpView) => void,
+ *     isBasic?: boolean, onShow?: (view: FpView) => void,
  *     onAnswer?: (it: {variant: string, step: number, answer: string, isCorrect: boolean}) => void}} FpOptions
  */
 
 Fencepost.mountRun = (() => {
   const {element, fill} = Fencepost.dom;
   const {phasesOf} = Fencepost.run;
-  const {stepsIn, numberOf} = Fencepost.rows;
+  const {stepsIn} = Fencepost.rows;
   const {isAsked, isCorrect, questionAt} = Fencepost.predict;
 
   /** @param {Parameters<typeof element>[1]} attributes */
@@ -79,16 +78,17 @@ Fencepost.mountRun = (() => {
       this.view = {
         ...resolve(this.scenarios, options),
         rows: [],
-        positions: new Map(),
-        keepsNumbers: Boolean(options.isLive || options.keepsNumbers),
         showsEarlier: false,
         isBasic: Boolean(options.isBasic),
         level: options.headingLevel ?? 2,
         opened: new Set(),
         answers: new Map(),
+        drafts: new Map(),
         go: this.go.bind(this),
         answer: this.answer.bind(this),
       };
+      /** The step list is drawn around it. @type {FpRow | undefined} */
+      this.anchor = undefined;
       this.head = element(options.ownsPage ? 'header.head' : 'div.head', {});
       this.story = element('div.story', {
         role: 'group',
@@ -155,13 +155,18 @@ Fencepost.mountRun = (() => {
       this.root.remove();
     }
 
-    /** @param {Partial<FpView>} change */
-    go(change) {
+    /**
+     * @param {Partial<FpView>} change
+     * @param {boolean} isArrival a live step, which moves nothing that the user reads or points at
+     */
+    go(change, isArrival = false) {
       const view = Object.assign(this.view, change);
       Fencepost.rows.update(view);
       if ('number' in change) view.row = Fencepost.rows.rowAt(view, view.number);
       view.number = stepsIn(view)[0]?.step ?? 0;
       if (!this.phases().includes(view.phase)) view.phase = 0;
+      const movesStory = !isArrival || !this.story.matches(':hover');
+      if (movesStory) this.anchor = view.row;
       this.keepFocus(() => {
         fill(
           this.head,
@@ -177,8 +182,8 @@ Fencepost.mountRun = (() => {
       this.root.classList.toggle('predicts', view.predicts);
       this.root.classList.toggle('compares', view.variants.length > 1);
       this.predict.checked = view.predicts;
-      if ('number' in change || 'row' in change) this.moment.scrollTop = 0;
-      this.scrollStory();
+      if (!isArrival && ('number' in change || 'row' in change)) this.moment.scrollTop = 0;
+      if (movesStory) this.scrollStory();
       const spoken = this.moment.querySelectorAll(
         '.title, legend, .verdict, .result, .explanation',
       );
@@ -189,9 +194,9 @@ Fencepost.mountRun = (() => {
     drawSteps() {
       const {view} = this;
       const [here, last] = [view.row, view.rows.at(-1)].map(it =>
-        numberOf(view, stepsIn(view, it)[0]),
+        stepsIn(view, it)[0]?.step,
       );
-      fill(this.story, Fencepost.story.draw(view));
+      fill(this.story, Fencepost.story.draw(view, this.anchor));
       this.where.textContent = view.row ? `Step ${here} of ${last}` : 'No steps';
       this.slider.max = String(Math.max(0, view.rows.length - 1));
       this.slider.value = String(view.row ? view.rows.indexOf(view.row) : 0);
@@ -300,7 +305,7 @@ Fencepost.mountRun = (() => {
         Fencepost.run.addStep(variant, step);
         this.view.scenario.rows.push(new Map([[variant, variant.steps[variant.steps.length - 1]]]));
       }
-      if (isFollowing) return this.go({number: Infinity});
+      if (isFollowing) return this.go({number: Infinity}, true);
       Fencepost.rows.update(this.view);
       this.keepFocus(() => this.drawSteps());
     }

@@ -1,6 +1,7 @@
 // The tables that steps name, and the way of the records from one worker to the next.
 #include <algorithm>
 
+#include "protocol/base/nearest.h"
 #include "tools/scenario/language/fold.h"
 #include "tools/scenario/language/pipeline.h"
 #include "tools/scenario/language/values.h"
@@ -16,6 +17,8 @@ void check_declared(const Step& step, const std::string& table, const Scenario& 
   if (scenario.tables.contains(table)) return;
   const std::optional<TopicPartition> partition = parse_partition(table);
   const std::string name = partition ? partition->topic : table;
+  const std::vector<std::string_view> declared(scenario.tables.begin(), scenario.tables.end());
+  const std::string near = did_you_mean(table, declared);
   if (scenario.tables.contains(name))
     mistakes.add(step.place, "rows have no partitions; write " + name);
   else if (std::ranges::count(scenario.topics, name, &minibroker::TopicSettings::name) != 0)
@@ -29,8 +32,8 @@ void check_declared(const Step& step, const std::string& table, const Scenario& 
   else if (table.find(',') != std::string::npos)
     mistakes.add(step.place, "a list of tables needs brackets; write [" + table + "]");
   else
-    mistakes.add(step.place,
-                 "table " + in_quotes(table) + " is not declared; add tables: [" + table + "]");
+    mistakes.add(step.place, "table " + in_quotes(table) + " is not declared" +
+                                 (near.empty() ? "; add tables: [" + table + "]" : near));
 }
 
 void check_insert(const Step& step, Mistakes& mistakes) {

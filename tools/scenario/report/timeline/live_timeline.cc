@@ -38,7 +38,7 @@ class LiveTimeline : public minibroker::server::TimelineSource {
   }
 
   std::string steps_after(std::int64_t number) override {
-    std::string json = "{";
+    std::string json = "{\"cluster_started_ms\":" + std::to_string(to_timestamp(start_)) + ",";
     if (number > newest() || number <= restart_ || number < segments_.front().after) {
       json += "\"base\":" + segments_.front().base + ",";
       number = 0;

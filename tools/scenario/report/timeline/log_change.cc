@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <set>
+
 #include "minibroker/base/internal_topics.h"
 #include "minibroker/broker/replicas.h"
 #include "minibroker/log/own_batches.h"
@@ -103,6 +105,16 @@ void add_batch_entry(const protocol::RecordBatchView& batch, const TopicPartitio
   if (records->size() > batch_records_max) entry["more"] = records->size() - batch_records_max;
 }
 
+// These hold the last stable offset back, so they are listed however old they are.
+std::set<std::size_t> first_open_batches(const minibroker::PartitionLog& log) {
+  std::set<std::size_t> indexes;
+  for (const auto& [producer_id, entry] : log.producers())
+    if (const auto first = entry.transaction_first_offset;
+        first && *first >= log.log_start_offset())
+      indexes.insert(log.batches().find(*first));
+  return indexes;
+}
+
 void describe_rewrite(const ChangedReplica& changed, TimelineEvent& event) {
   const std::int64_t end = changed.replica->log.log_end_offset();
   const std::string name = to_string(changed.partition);
@@ -131,6 +143,10 @@ TimelineEvent log_change(const ChangedReplica& changed, bool is_leader) {
       batches.find(changed.is_rewritten ? log.log_start_offset() : changed.previous_end);
   const std::size_t count = std::min(batches.size() - first, event_batches_max);
   Json entries = Json::array();
+  if (first + count < batches.size())
+    for (const std::size_t i : first_open_batches(log))
+      if (i < batches.size() - count)
+        add_batch_entry(minibroker::open_own(batches.bytes(i)), changed.partition, entries, event);
   for (std::size_t i = batches.size() - count; i < batches.size(); ++i) {
     const protocol::RecordBatchView batch = minibroker::open_own(batches.bytes(i));
     if (is_coordinator_log)
