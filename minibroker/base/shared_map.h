@@ -50,7 +50,7 @@ class SharedMap {
   [[nodiscard]] bool contains(const Key& key) const { return find(key) != nullptr; }
   [[nodiscard]] const Value& at(const Key& key) const {
     const Value* value = find(key);
-    CHECK(value != nullptr);
+    FENCEPOST_CHECK(value != nullptr);
     return *value;
   }
 

@@ -145,6 +145,13 @@ def a_reset_can_be_undone_after_a_reload(student, _fencepost):
     student.reload()
     student.choose("Bring back my draft")
     assert student.draft() == SOUND
+    student.choose("Reset")
+    student.write(SOUND + "# second\n")
+    student.choose("Reset")
+    student.reload()
+    for text in SOUND + "# second\n", SOUND, SOUND + "# second\n":
+        student.choose("Bring back my draft")
+        assert student.draft() == text
 
 
 def a_link_opens_its_verb_and_back_returns_to_the_place(student, _fencepost):

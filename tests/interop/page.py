@@ -190,6 +190,10 @@ def new_steps_move_nothing_and_lose_no_click(fencepost, page, _):
         page.ask("new Promise(done => setTimeout(done, 3 * redrawPause))")
         page.call("Input.dispatchMouseEvent", type="mouseReleased", x=x, y=y, button="left", clickCount=1)
         page.wait(f"document.getElementById('where').textContent.startsWith('Step {number} of')")
+        page.click("#follow")
+        assert page.ask("document.getElementById('follow').ariaPressed") == "true"
+        page.call("Input.dispatchMouseEvent", type="mouseWheel", x=x, y=y, deltaX=0, deltaY=-300)
+        page.wait("document.getElementById('follow').ariaPressed === 'false'")
     page.call("Emulation.clearDeviceMetricsOverride")
 
 

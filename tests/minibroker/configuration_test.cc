@@ -153,8 +153,8 @@ TEST_CASE("A wrong value is refused with what would be right, and sets nothing",
     INFO(value);
     const Result<void> result = configure(settings, "num.partitions", value);
     REQUIRE_FALSE(result.ok());
-    CHECK(result.error().text == "num.partitions has to be an integer from 1 to 2147483647, not '" +
-                                     std::string(value) + "'");
+    CHECK(result.error().text ==
+          "num.partitions has to be an integer from 1 to 100000, not '" + std::string(value) + "'");
   }
   CHECK(settings.num_partitions == 1);
   CHECK(configure(settings, "auto.create.topics.enable", "yes").error().text ==

@@ -425,6 +425,6 @@ TEST_CASE("What would keep a run busy for minutes is refused", "[tools][scenario
   CHECK(contains(mistakes_in("title: t\nbrokers: 3\nexplore: {clock: 30d}\nsteps: [{note: x}]\n"),
                  "x.yaml:3:10: with more than one broker at most 14d"));
   CHECK(contains(mistakes_in("title: t\nsettings: {transaction.state.log.num.partitions: "
-                             "2147483647}\nsteps: [{note: x}]\n"),
+                             "50000}\nsteps: [{note: x}]\n"),
                  "has to be a whole number from 1 to 1000"));
 }

@@ -42,17 +42,24 @@ export class Editor {
   #view;
   #options;
   #draft;
-  /** The draft that the last reset has replaced. */
+  /** The drafts that resets have replaced, the newest first. */
   #discarded;
   /** For the page's toolbar. */
-  bringBack = button("Bring back my draft", () => this.reset(this.#discarded.value));
+  bringBack = button("Bring back my draft", () => {
+    const [newest, ...older] = this.#otherDrafts();
+    // The present text goes to the end, so that further clicks lead through all drafts.
+    this.#discarded.value = [...older, ...this.#draftToKeep()];
+    this.#replace(newest);
+  });
 
   /** @param {{key: string, original: string, exercise?: object, signal: AbortSignal, onRun(): void, onChange?(): void}} options */
   constructor(options) {
     this.#options = options;
     const { key, original, signal } = options;
     this.#draft = new Saved(key, original, signal, () => this.#adoptSavedDraft());
-    this.#discarded = new Saved(`discarded/${key}`, "", signal, () => this.#offerDiscarded());
+    this.#discarded = new Saved(`discarded/${key}`, /** @type {string[]} */ ([]), signal, () =>
+      this.#offerDiscarded(),
+    );
     this.#view = globals.CodeMirror(this.node, {
       value: this.#draft.value,
       mode: "yaml",
@@ -105,14 +112,27 @@ export class Editor {
 
   /** Ctrl+Z undoes it, and so does `bringBack` after a reload. */
   reset(text = this.#options.original) {
-    if (![text, this.#options.original].includes(this.text)) this.#discarded.value = this.text;
+    this.#discarded.value = [...this.#draftToKeep(), ...this.#otherDrafts()];
+    this.#replace(text);
+  }
+
+  #draftToKeep() {
+    return this.text === this.#options.original ? [] : [this.text];
+  }
+
+  #otherDrafts() {
+    return this.#discarded.value.filter((it) => it !== this.text);
+  }
+
+  /** @param {string} text */
+  #replace(text) {
     this.#view.setValue(text);
     this.#hideTuning();
     this.#view.focus();
   }
 
   #offerDiscarded() {
-    this.bringBack.hidden = ["", this.text].includes(this.#discarded.value);
+    this.bringBack.hidden = !this.#otherDrafts().length;
   }
 
   /** Follows the other tabs, so that typing here continues the newest draft. */

@@ -5,13 +5,15 @@ import { button, element, fill, notice } from "./dom.js";
 import { askEngine } from "./engine.js";
 import { leftBehind } from "./storage.js";
 
+const outdatedText = "Outdated: this result is for an earlier version. Try it again.";
+
 export class Runner {
   #pageSignal;
   #job = new AbortController();
   #stop = button("Stop", () => this.stop());
   #progress = element("span", "c-quiet");
   #announcement = element("span", { role: "status", class: "c-unseen" });
-  #outdated = element("p", "c-outdated", "Outdated: this result is for an earlier version. Try it again.");
+  #outdated = element("p", "c-outdated", outdatedText);
   #subject = () => "";
   /** What the output is about. @type {string | undefined} */
   #judged;
@@ -45,7 +47,9 @@ export class Runner {
   followSubject() {
     this.#outdated.remove();
     const isOutdated = this.#judged !== undefined && this.#judged !== this.#subject();
-    if (isOutdated && this.output.hasChildNodes()) this.output.prepend(this.#outdated);
+    if (!isOutdated || !this.output.hasChildNodes()) return;
+    this.output.prepend(this.#outdated);
+    if (this.#announcement.textContent !== outdatedText) fill(this.#announcement, outdatedText);
   }
 
   /**

@@ -51,8 +51,16 @@ Fencepost.dom = (() => {
   const folded = (opened, key, summary, content) =>
     element(
       `details.${key}`,
-      {open: opened.has(key), toggle: event => opened[event.target.open ? 'add' : 'delete'](key)},
-      element('summary', {'data-key': key}, summary),
+      {open: opened.has(key)},
+      // The event `toggle` comes later, and so can miss a redraw.
+      element(
+        'summary',
+        {
+          'data-key': key,
+          click: event => opened[event.currentTarget.parentElement.open ? 'delete' : 'add'](key),
+        },
+        summary,
+      ),
       content,
     );
 

@@ -94,7 +94,17 @@ Fencepost.mountRun = (() => {
         role: 'group',
         'aria-label': 'Steps',
         'data-key': 'story',
+        wheel: event => event.deltaY < 0 && this.follow(false),
       });
+      this.follows = false; // whether a live run shows each new step
+      this.follower = element(
+        'button',
+        {
+          'data-key': 'follow',
+          click: () => (this.follows ? this.follow(false) : this.go({number: Infinity, phase: 0})),
+        },
+        'Follow newest',
+      );
       this.moment = element('div.moment', {'data-key': 'moment'});
       this.where = element('b', {'data-key': 'where'});
       this.said = element('p.unseen', {role: 'status'});
@@ -141,7 +151,7 @@ Fencepost.mountRun = (() => {
           ' Slow motion',
         ),
         this.options.isLive
-          ? element('button', {click: () => this.go({number: Infinity, phase: 0})}, 'Follow newest')
+          ? this.follower
           : element('label', {}, this.predict, ' Predict'),
       );
     }
@@ -165,6 +175,7 @@ Fencepost.mountRun = (() => {
       if ('number' in change) view.row = Fencepost.rows.rowAt(view, view.number);
       view.number = stepsIn(view)[0]?.step ?? 0;
       if (!this.phases().includes(view.phase)) view.phase = 0;
+      this.follow(this.isAtEnd());
       const movesStory = !isArrival || !this.story.matches(':hover');
       if (movesStory) this.anchor = view.row;
       this.keepFocus(() => {
@@ -299,15 +310,20 @@ Fencepost.mountRun = (() => {
      * @param {any[]} steps
      */
     append(steps) {
-      const isFollowing = this.isAtEnd();
       const [variant] = this.view.variants;
       for (const step of steps) {
         Fencepost.run.addStep(variant, step);
         this.view.scenario.rows.push(new Map([[variant, variant.steps[variant.steps.length - 1]]]));
       }
-      if (isFollowing) return this.go({number: Infinity}, true);
+      if (this.follows) return this.go({number: Infinity}, true);
       Fencepost.rows.update(this.view);
       this.keepFocus(() => this.drawSteps());
+    }
+
+    /** @param {boolean} follows */
+    follow(follows) {
+      this.follows = follows;
+      this.follower.setAttribute('aria-pressed', String(follows));
     }
 
     isAtEnd() {
