@@ -177,7 +177,8 @@ def only_aborts(it):
     it.write(producer, "busy")
     it.end(producer, commits=True)
     assert "aborted" not in it.probe("quiet")
-    it.write(producer, "busy")  # its coordinator no longer shows the commit
+    it.create("elsewhere")
+    it.write(producer, "elsewhere")  # its coordinator no longer shows the commit
     assert "aborted" not in it.probe("quiet")
 
 

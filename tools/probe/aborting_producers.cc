@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "client/admin/batched_scan.h"
-#include "client/admin/partitions.h"
 #include "client/admin/transaction_admin.h"
 
 namespace fencepost::tools::txn {
@@ -25,9 +24,8 @@ struct AbortingProducer {
 };
 using AbortingProducers = std::map<std::int64_t, AbortingProducer>;  // by producer id
 
-// Adds the partitions of the producers' open transactions to `partitions`.
-asio::awaitable<void> ask_coordinators(client::ClusterClient& cluster, AbortingProducers* producers,
-                                       std::set<TopicPartition>* partitions) {
+asio::awaitable<void> ask_coordinators(client::ClusterClient& cluster,
+                                       AbortingProducers* producers) {
   client::TransactionFilter filter;
   for (const auto& entry : *producers) filter.producer_ids.push_back(entry.first);
   const auto listed = co_await client::list_transactions(cluster, filter);
@@ -39,9 +37,6 @@ asio::awaitable<void> ask_coordinators(client::ClusterClient& cluster, AbortingP
       producer->second.transactional_id = it.transactional_id;
       if (it.transaction_state.ends_with("Commit"))
         producer->second.committed_ms = std::numeric_limits<std::int64_t>::max();
-      if (it.transaction_state != "Ongoing") continue;
-      const auto described = co_await client::describe_transaction(cluster, it.transactional_id);
-      if (described.ok()) partitions->insert_range(transaction_partitions(*described));
     }
 }
 
@@ -100,12 +95,23 @@ client::LogScan commit_scan(const CommitPlace& place, std::int64_t reach, std::i
       }};
 }
 
+// The partitions of all visible topics, without those that a request would wait for.
+asio::awaitable<std::set<TopicPartition>> served_partitions(client::ClusterClient& cluster,
+                                                            const client::ReplicaSurvey* survey) {
+  std::set<TopicPartition> partitions;
+  const auto metadata = co_await cluster.refresh_metadata(std::nullopt);
+  if (!metadata) co_return partitions;
+  for (const auto& topic : metadata->topics)
+    for (const auto& it : topic.partitions)
+      if (!topic.is_internal && it.leader_id >= 0 &&
+          !std::ranges::contains(survey->silent_brokers, it.leader_id))
+        partitions.insert({topic.name.value_or(""), it.partition_index});
+  co_return partitions;
+}
+
 asio::awaitable<void> read_commits(client::ClusterClient& cluster, AbortingProducers* producers,
                                    std::set<TopicPartition> partitions,
                                    client::ReadBudget* budget) {
-  if (partitions.empty() ||
-      std::ranges::all_of(*producers, [](const auto& it) { return it.second.committed_ms >= 0; }))
-    co_return;
   const auto places = co_await find_commit_places(cluster, producers, std::move(partitions));
   for (const std::int64_t reach : {4, 256}) {  // in offsets; the first is cheap with large records
     std::vector<client::LogScan> scans;
@@ -124,23 +130,23 @@ asio::awaitable<void> judge_aborting_producers(client::ClusterClient& cluster,
                                                client::ReadBudget* budget) {
   AbortingProducers producers;
   std::set<TopicPartition> suspects;
-  std::set<TopicPartition> others;
   for (const GroupCheck& check : checks->groups)
-    for (const client::PartitionLag& it : check.lag.partitions) {
-      if (!it.has_recent_marker && it.behind_transaction == 0) continue;
-      const auto tail = tails->find(it.partition);
-      (tail != tails->end() && tail->second.is_suspect() ? suspects : others).insert(it.partition);
-    }
+    for (const client::PartitionLag& it : check.lag.partitions)
+      if (const auto tail = tails->find(it.partition);
+          tail != tails->end() && tail->second.is_suspect() &&
+          (it.has_recent_marker || it.behind_transaction > 0))
+        suspects.insert(it.partition);
   if (suspects.empty()) co_return;
   for (const TopicPartition& it : suspects) {
     std::int64_t& since_ms = producers[tails->at(it).aborts.back().producer_id].since_ms;
     since_ms = std::min(since_ms, tails->at(it).aborts.front().time_ms);
   }
-  co_await ask_coordinators(cluster, &producers, &others);
-  std::erase_if(others, [&suspects](const TopicPartition& it) {
-    return suspects.contains(it) || it.topic == client::offsets_log_topic;
-  });
-  co_await read_commits(cluster, &producers, std::move(others), budget);
+  co_await ask_coordinators(cluster, &producers);
+  if (std::ranges::any_of(producers, [](const auto& it) { return it.second.committed_ms < 0; })) {
+    std::set<TopicPartition> others = co_await served_partitions(cluster, &checks->survey);
+    for (const TopicPartition& it : suspects) others.erase(it);
+    co_await read_commits(cluster, &producers, std::move(others), budget);
+  }
   for (const TopicPartition& it : suspects) {
     AbortedTail& tail = tails->at(it);
     const AbortingProducer& producer = producers.at(tail.aborts.back().producer_id);
