@@ -133,6 +133,9 @@ Result<std::string> apply_nearest_number(minibroker::ClusterSettings& settings,
                                          std::int64_t number) {
   const bool means_never = number < 0 && key.name == "connections.max.idle.ms";
   const std::string name(key.name);
+  // The nearest number would give each such topic 100,000 partitions.
+  if (key.max == minibroker::topic_partitions_max && number > key.max)
+    return invalid_argument(name + " has to be " + wanted(key));
   if ((number < 0 && !means_never) || key.max == 0)
     return "ignoring " + name + ", which has to be " + wanted(key) + " here";
   const std::string nearest =
