@@ -19,9 +19,9 @@ class SharedMap {
   using Chunk = std::vector<std::shared_ptr<Entry>>;  // sorted, and never empty
 
  public:
-  struct const_iterator {
-    using value_type = Entry;
-    using difference_type = std::ptrdiff_t;
+  struct const_iterator {                    // NOLINT(readability-identifier-naming)
+    using value_type = Entry;                // NOLINT(readability-identifier-naming)
+    using difference_type = std::ptrdiff_t;  // NOLINT(readability-identifier-naming)
 
     const Entry& operator*() const { return *(**chunk)[index]; }
     const Entry* operator->() const { return &**this; }

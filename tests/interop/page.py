@@ -19,7 +19,7 @@ from cluster_process import ClusterProcess, connect, read_frame, request
 from real_broker import Processes
 from wire_client import WireClient
 
-SCENARIOS = pathlib.Path(__file__).parents[2] / "scenarios"
+SCENARIOS = pathlib.Path(__file__).resolve().parents[2] / "scenarios"
 DELETE_TOPICS = 20
 TITLE = "document.querySelector('#moment .title')?.innerText"
 

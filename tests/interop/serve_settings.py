@@ -148,7 +148,7 @@ def unsupported_values_only_warn():
     ]:
         with serve({}, "-c", setting) as server:
             assert warning in server.warnings, (setting, server.warnings)
-    for setting in ["num.partitions=0", "num.io.threads=many", "authorizer.class.name=my.Authorizer"]:
+    for setting in ["num.partitions=0", "num.partitions=604800000", "num.io.threads=many", "authorizer.class.name=my.Authorizer"]:
         assert "has to be" in refusal({}, "-c", setting)
 
 

@@ -1,5 +1,7 @@
 #include "tools/probe/exporter/stall_limits.h"
 
+#include <fmt/format.h>
+
 #include <utility>
 
 #include "tools/cli/scalars.h"
@@ -12,7 +14,7 @@ Result<StallLimits> StallLimits::parse(const std::vector<std::string>& values, D
   bool has_usual = false;
   for (const std::string& value : values) {
     const auto refuse = [&value](const std::string& why) {
-      return invalid_argument("--stalled-after '" + value + "': " + why);
+      return invalid_argument(fmt::format("--stalled-after '{}': {}", value, why));
     };
     const std::size_t sign = value.rfind('=');
     const bool names_groups = sign != std::string::npos;

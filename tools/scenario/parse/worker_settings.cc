@@ -14,8 +14,8 @@ Worker::Promise parse_promise(const Node& node, Mistakes& mistakes) {
   std::string word = lower_case(node.text);
   std::ranges::replace(word, '-', '_');
   std::ranges::replace(word, ' ', '_');
-  if (const auto* at = std::ranges::find(promise_words, word); at != promise_words.end())
-    return static_cast<Worker::Promise>(at - promise_words.begin());
+  const std::ptrdiff_t index = std::ranges::find(promise_words, word) - promise_words.begin();
+  if (index < std::ssize(promise_words)) return static_cast<Worker::Promise>(index);
   mistakes.add(node.place,
                "a promise is exactly_once, repeats_only_after_failure or at_least_once, not " +
                    in_quotes(to_string(node)));
