@@ -129,6 +129,8 @@ def every_setting_of_every_release_starts():
         for version, run in [("4.4", 0), *((release, it) for it in range(runs))]:
             with tempfile.NamedTemporaryFile("w") as file:
                 for key, *values in settings:
+                    if key.endswith("num.partitions"):  # more than the limit is refused
+                        values = [it for it in values if int(it) <= 100_000]
                     if not re.fullmatch(r"(advertised\.)?(listeners|port)", key):
                         print(f"{key}={values[run % len(values)]}" if values else "", file=file)
                 file.flush()

@@ -132,7 +132,9 @@ class MonitoredHistory : public LiveCluster {
     if (event == "expired_after_reset") pipeline_.plan.joins = true;
     // A producer with a new id in each transaction leaves no sign of its commits.
     if (event == "rollbacks") pipeline_.plan.changes_id = false;
-    if (event == "rollbacks") pipeline_.plan.commit_interval = seconds(chance(2) ? 6 : 45);
+    if (event == "rollbacks")
+      pipeline_.plan.commit_interval =
+          std::min<Duration>(seconds(chance(2) ? 6 : 45), pipeline_.plan.timeout * 2 / 3);
     if (event == "rejoining_consumer") options_.watch = seconds(35);
     // The real exporter does not pause between checks, so it sees the top of every loop.
     if (event == "restart_loop") options_.watch = seconds(55);
