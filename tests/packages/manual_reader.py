@@ -80,7 +80,9 @@ def answers_to_workers(site):
     """The names of the files that have a line from the solution of an exercise with workers."""
     line = re.compile(r"unique: (inbox|orders)|into: \[orders, outbox\]|- txn_offset_commit: \{offsets: consumed\}")
     files = [*site.rglob("content.js"), *site.rglob("searchindex.js"), *site.rglob("*.html")]
-    return {it.name for it in files if line.search(it.read_text())}
+    # Students need this starter, whose task is about what follows its constraint.
+    starter = json.dumps((ROOT / "scenarios/exercises/worker-4-outbox/starter.yaml").read_text())
+    return {it.name for it in files if line.search(it.read_text().replace(starter, ""))}
 
 
 def manual_diagrams_are_drawn(manual):
